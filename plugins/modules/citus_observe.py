@@ -13,7 +13,7 @@ description:
   - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - Does the same as M(cistern.core.observe), and also inspects a Citus node and an etcd member. The action plugin of
     that module renders the files and calls this one.
-  - The module is read-only. A standby skips O(cluster), O(tables) and O(catalog).
+  - The module is read-only. A standby skips O(cluster), O(tables), O(catalog) and O(coverage).
 author: Cistern (@cistern)
 version_added: 1.0.0
 extends_documentation_fragment: [cistern.core.observe]
@@ -25,6 +25,15 @@ options:
     description: A Citus node's C(users) and C(extensions), the tables' C(owner), and the connection options of
       M(cistern.core.citus_health).
     type: dict
+  coverage:
+    description: What the newest restore point must cover.
+    type: dict
+    suboptions:
+      repository: {description: The location of the backup repository., type: str, required: true}
+      stanzas: {description: The stanzas of all nodes., type: list, elements: str, required: true}
+      job_file: {description: The configuration file of the backup jobs., type: path, required: true}
+      state_file: {description: The state file of the backup jobs., type: path, required: true}
+      has_ha: {description: Whether the cluster has high availability., type: bool, default: false}
   etcd: {description: An etcd member. Takes the option C(member) of M(cistern.core.etcd_member)., type: dict}
   citus_health:
     description: A health check of the cluster. Takes the connection options of M(cistern.core.citus_health).
@@ -42,7 +51,8 @@ node:
   type: dict
   returned: when requested
 cluster: {description: "C(differs), C(notes), C(health), C(refused).", type: dict, returned: when requested}
-tables: {description: "C(differs), C(notes).", type: dict, returned: when requested}
+tables: {description: "C(differs), C(notes), C(refused).", type: dict, returned: when requested}
+coverage: {description: C(differs)., type: dict, returned: when requested}
 catalog:
   description: C(differs), C(notes), C(changes), C(errors), C(libraries).
   type: dict

@@ -84,6 +84,12 @@ options:
         type: list
         elements: dict
         default: []
+      repository:
+        description: The node's backup repository, if backups are enabled.
+        type: dict
+        suboptions:
+          config: {description: Path of pgBackRest's configuration file., type: path, required: true}
+          stanza: {description: The node's stanza., type: str, required: true}
       patroni:
         description: The node's Patroni service, with high availability.
         type: dict

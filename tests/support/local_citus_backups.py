@@ -59,6 +59,7 @@ def run_job(cluster, node, operation):
         "pause_workers": False,
         "metrics": "",
     }
+    (node.directory / "job.json").write_text(json.dumps(settings))
     with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
         return pool.submit(run_as_server_user, operation, settings, str(node.directory)).result()
 

@@ -151,10 +151,10 @@ class PgBackRest:
             raise classify_error(done.stderr.decode("utf-8", "replace"), command, done.returncode)
         return done.stdout.decode("utf-8", "replace")
 
-    def info(self) -> dict[str, Stanza]:
+    def info(self, seconds: float = QUERY_TIMEOUT_SECONDS) -> dict[str, Stanza]:
         """Run `pgbackrest info` and return the backups and WAL archives of each stanza."""
         # pgBackRest copies undecryptable bytes into its JSON without escaping them.
-        output = self.call("info", "--output=json", seconds=QUERY_TIMEOUT_SECONDS, stanza=False)
+        output = self.call("info", "--output=json", seconds=seconds, stanza=False)
         entries = records.load(list[object], json.loads(output or "[]", strict=False))
         headers = [records.load(_StanzaHeader, entry, ignore_unknown=True) for entry in entries]
         broken = {header.name: header for header in headers if _parse_status(header).code > NO_BACKUP}

@@ -133,6 +133,14 @@ def _parse_object(text: str) -> dict[str, object]:
     return found if isinstance(found, dict) else {}
 
 
+def build_launcher(user: str) -> list[str]:
+    """Return the command that runs a program as the jobs' user, without root's terminal."""
+    uid, gid = fs.get_owner(user)
+    if uid == os.geteuid():
+        return []
+    return ["/usr/bin/setsid", "--wait", "/usr/bin/setpriv", f"--reuid={uid}", f"--regid={gid}", "--init-groups"]
+
+
 class _Probe(abc.ABC):
     # An entry of every repository's directory, and the key of the repository's location in the jobs' configuration.
     marker: str
@@ -168,14 +176,6 @@ class _Probe(abc.ABC):
             yield directory
         finally:
             fs.rmtree(directory, ignore_errors=True)
-
-    @property
-    def _launcher(self) -> list[str]:
-        """The command that runs a program as the jobs' user, without root's terminal."""
-        uid, gid = fs.get_owner(self.spec.user)
-        if uid == os.geteuid():
-            return []
-        return ["/usr/bin/setsid", "--wait", "/usr/bin/setpriv", f"--reuid={uid}", f"--regid={gid}", "--init-groups"]
 
 
 class _ResticProbe(_Probe):
@@ -218,7 +218,7 @@ class _ResticProbe(_Probe):
         access = json.loads(settings["repository.json"])
         with self._stage({**settings, "known_hosts": f"{access['known_hosts']}\n"}) as directory:
             restic = Restic(access["repository"], access["environment"], credentials=directory, state=directory)
-            restic.launcher = self._launcher
+            restic.launcher = build_launcher(self.spec.user)
             yield restic
 
 
@@ -246,5 +246,5 @@ class _PgBackRestProbe(_Probe):
     def _open(self, settings: Settings) -> Iterator[PgBackRest]:
         with self._stage(settings) as directory:
             pgbackrest = PgBackRest(f"{directory}/pgbackrest.conf", self.spec.series)
-            pgbackrest.launcher = self._launcher
+            pgbackrest.launcher = build_launcher(self.spec.user)
             yield pgbackrest

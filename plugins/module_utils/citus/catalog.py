@@ -68,6 +68,13 @@ SELECT rolname AS name, rolpassword AS hash,
     ARRAY(SELECT DISTINCT pg_get_userbyid(roleid)::text FROM pg_auth_members WHERE member = r.oid) AS groups
 FROM pg_authid r
 """
+# The extensions that a superuser has created, apart from those of Citus and those that another extension requires.
+ADDED_EXTENSIONS = """
+SELECT extname::text FROM pg_extension e JOIN pg_roles r ON r.oid = e.extowner
+WHERE rolsuper AND extname NOT IN ('plpgsql', 'citus', 'citus_columnar') AND NOT EXISTS (
+    SELECT FROM pg_depend WHERE classid = e.tableoid AND refclassid = e.tableoid AND refobjid = e.oid)
+ORDER BY 1
+"""
 # The names of all users that citus_users has ever created and that still exist, as a JSON array.
 CREATED_USERS = """
 SELECT to_json(ARRAY(
@@ -121,6 +128,7 @@ class CatalogState:
     lacks_grants: bool
     # shared_preload_libraries of the running server.
     libraries: list[str] = field(default_factory=list)
+    added_extensions: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -165,6 +173,7 @@ def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
         extensions=session.fetch_mapping(bool, extensions),
         lacks_grants=bool(grants) and session.fetch_value(int, grants[-2]) > 0,
         libraries=list_preloaded_libraries(session.fetch_value(str, "SHOW shared_preload_libraries")),
+        added_extensions=session.fetch_column(str, ADDED_EXTENSIONS),
     )
 
 
@@ -216,6 +225,20 @@ def find_undeclared_users(spec: CatalogSpec, state: CatalogState) -> list[Findin
         )
         for name, role in sorted(state.roles.items())
         if name not in declared and {*role.groups} & {*ACCESS_ROLES.values()}
+    ]
+
+
+def find_undeclared_extensions(spec: CatalogSpec, state: CatalogState) -> list[Finding]:
+    declared = {each.name for each in spec.extensions}
+    return [
+        Finding(
+            "CITUS_EXTENSION_UNDECLARED",
+            f"extension {name} is not in citus_extensions and was kept",
+            "List it there, or run DROP EXTENSION on each primary that has it",
+            severity=Severity.WARNING,
+        )
+        for name in state.added_extensions
+        if name not in declared
     ]
 
 

@@ -8,12 +8,17 @@ import socket
 from dataclasses import dataclass, field
 from typing import Literal
 
+from ..backup.citus.listing import list_restore_points
+from ..backup.errors import BackupFailed
+from ..backup.pgbackrest import PgBackRest, Stanza
+from ..backup.probe import build_launcher
 from ..citus import data_directory, membership
 from ..citus.catalog import CREATED_USERS
 from ..citus.cluster import find_health_problems
 from ..citus.data_directory import DataDirectory
 from ..citus.patroni.api import ApiError
 from ..citus.patroni.health import Group
+from ..citus.restore.points import BaseBackup, RestorePoint
 from ..citus.spec import Connection, map_endpoints_to_hosts
 from ..citus.state import Metadata
 from ..etcd import api, health, observe
@@ -21,10 +26,13 @@ from ..etcd.spec import UNIT
 from ..host import fs, logs, packages, records, sandbox, systemd
 from ..host.findings import Finding
 from . import service
-from .spec import CitusServer, EtcdServer, Patroni
+from .spec import CitusServer, EtcdServer, Patroni, Repository
 
 # A server or worker that hangs is reported, not waited for.
 TIMEOUTS = f"statement_timeout={logs.SECONDS}s -c citus.node_connection_timeout=2000"
+REPOSITORY_TIMEOUT_SECONDS = 15
+# Limits the size of the result.
+MAX_RESTORE_POINTS = 24
 
 
 @dataclass(frozen=True)
@@ -40,6 +48,16 @@ class GroupMember:
 
 
 @dataclass(frozen=True)
+class BackupState:
+    """The backups and the newest restore points in a node's own stanza. Only a coordinator has restore points."""
+
+    backups: list[BaseBackup] = field(default_factory=list)
+    points: list[RestorePoint] = field(default_factory=list)
+    # The reason why the repository cannot be read.
+    error: str = ""
+
+
+@dataclass(frozen=True)
 class CitusState(service.ServiceState):
     data: DataDirectory = DataDirectory("", False, False, False)
     # None if the node has databases but the query fails.
@@ -49,6 +67,8 @@ class CitusState(service.ServiceState):
     health: list[Finding] | None = None
     # The existing users that were created for citus_users.
     users: list[str] = field(default_factory=list)
+    # None without backups, and unless the server is a running primary.
+    backup: BackupState | None = None
 
 
 @dataclass(frozen=True)
@@ -81,6 +101,7 @@ def collect_node_state(
     metadata = _read_metadata(server, data)
     # After a failed query, another would only add its timeout.
     users = run_json_query(server, CREATED_USERS) if metadata else None
+    is_primary = metadata and (not member or member.role == "primary")
     return CitusState(
         unit=unit,
         sockets=listeners,
@@ -95,7 +116,21 @@ def collect_node_state(
         member=member,
         health=problems,
         users=[*map(str, users)] if isinstance(users, list) else [],
+        backup=read_backups(server.repository) if server.repository and is_primary else None,
     )
+
+
+def read_backups(repository: Repository, user: str = "postgres") -> BackupState:
+    """Query the backup repository as the operating system user `user`."""
+    pgbackrest = PgBackRest(repository.config, repository.stanza)
+    try:
+        pgbackrest.launcher = build_launcher(user)
+        own = pgbackrest.info(REPOSITORY_TIMEOUT_SECONDS).get(repository.stanza, Stanza())
+        points = list_restore_points({repository.stanza: own})
+    except (BackupFailed, OSError, KeyError, ValueError) as error:
+        return BackupState(error=Finding.from_error("BACKUP_FAILED", error).problem)
+    backups = [dataclasses.replace(each, annotations={}) for each in own.backups]
+    return BackupState(backups, points[:MAX_RESTORE_POINTS])
 
 
 def collect_etcd_state(server: EtcdServer) -> EtcdState:

@@ -64,6 +64,14 @@ class Patroni:
 
 
 @dataclass(frozen=True)
+class Repository:
+    """pgBackRest's configuration file, and the node's stanza."""
+
+    config: FilePath
+    stanza: str
+
+
+@dataclass(frozen=True)
 class CitusServer(Service):
     certificates: list[FilePath]
     database: str
@@ -73,6 +81,7 @@ class CitusServer(Service):
     patroni: Patroni | None = None
     # Empty unless this node checks the whole cluster.
     nodes: list[Annotated[Node, OPAQUE]] = field(default_factory=list)
+    repository: Repository | None = None
 
 
 @dataclass(frozen=True)

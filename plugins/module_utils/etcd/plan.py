@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection, Iterator, Sequence
 
 from ..host import certificate, files
+from ..host.findings import Finding
 from .health import list_unknown_members
-from .spec import UNIT_FILE, EtcdSpec, Peer
+from .spec import DATA_DIR, UNIT, UNIT_FILE, EtcdSpec, Peer
 from .state import EtcdState, Member
 from .steps import Bootstrap, Enable, EtcdStep, InstallCertificate, Join, RemoveMember, Restart, Start, Stop, WriteFile
 
@@ -41,6 +43,42 @@ def _plan_start_or_restart(spec: EtcdSpec, state: EtcdState, differing: Collecti
         yield Restart("restart", f"{state.unit.replaced} was replaced by an upgrade")
     elif changed := [*filter(is_outdated, (UNIT_FILE, spec.tls.peer_ca))]:
         yield Restart("restart", f"{' and '.join(changed)} changed")
+
+
+def _read_unit(state: EtcdState) -> str:
+    found = state.files.get(UNIT_FILE)
+    return (found and found.text) or ""
+
+
+def find_changed_endpoints(spec: EtcdSpec, state: EtcdState) -> list[Finding]:
+    """Return an error for each changed address or port of a member with data. Its peers and Patroni use the old one."""
+    urls = re.search(
+        r"advertise-client-urls=https://(\S+):(\d+) .*advertise-peer-urls=\S+:(\d+) ", _read_unit(state), re.S
+    )
+    if not (urls and state.has_data):
+        return []
+    own = spec.local
+    values = {
+        "etcd_address": (own.address, urls[1].strip("[]")),
+        "etcd_client_port": (str(own.client_port), urls[2]),
+        "etcd_peer_port": (str(own.peer_port), urls[3]),
+    }
+    return [
+        Finding(
+            "ETCD_MEMBER_CHANGED",
+            f"{name} is {wanted}, but the etcd member {spec.name} was created with {current}",
+            f"Set {name}: {current}. To change it, replace one member per run: stop {UNIT} there, delete {DATA_DIR}, "
+            "and set the variable for that host only",
+        )
+        for name, (wanted, current) in values.items()
+        if wanted != current
+    ]
+
+
+def list_new_ports(spec: EtcdSpec, state: EtcdState) -> list[int]:
+    """Return the ports that must be free, because the member does not listen on them yet."""
+    used = re.findall(r"--listen-\w+-urls=\S+:(\d+) ", _read_unit(state)) if state.unit.pid else []
+    return [port for port in spec.ports if str(port) not in used]
 
 
 def select_members_to_remove(

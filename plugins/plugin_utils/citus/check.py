@@ -25,6 +25,7 @@ from ..host import dependents, opt_in
 from ..host.claims import find_resource_problems
 from . import (
     backup,
+    changes,
     claims,
     data_safety,
     etcd,
@@ -188,6 +189,9 @@ class _Hosts:
         """Return the findings and the completed result. `has_errors` is whether the inventory is invalid."""
         errors = [*find_hosts_that_skipped_role(self.variables, self.hosts, self.register)]
         lost: list[str] = []
+        if not (has_errors or errors) and (renamed := self._find_renamed_clusters()):
+            # The other checks would describe the empty database cluster that has the new name.
+            return renamed, self.result
         if not (has_errors or errors):
             errors = self._check_patroni_groups()
         if not (has_errors or errors):
@@ -214,6 +218,7 @@ class _Hosts:
             *(self._check_citus_versions() if self.request.operation != "citus_upgrade" else ()),
             *self._report_failed_nodes(),
             *(() if self.request.operation else self._find_skipped_prerequisites()),
+            *(() if self.request.operation or has_errors or errors else self._report_changed_variables()),
             *backup.find_backup_warnings(self.cluster.nodes[0], self.reports),
         ]
         successor = "" if has_errors else self._select_successor()
@@ -225,7 +230,51 @@ class _Hosts:
             if self.result.ha and host in self.result.claims and "patroni" not in self._get_packages(host)
         ]
         return findings, dataclasses.replace(
-            self.result, lost=lost, etcd=plan, without_patroni=without_patroni, successor=successor
+            self.result,
+            lost=lost,
+            etcd=plan,
+            without_patroni=without_patroni,
+            successor=successor,
+            needs_backup=self._is_backup_needed(),
+        )
+
+    def _list_inspected_nodes(self) -> list[Node]:
+        present = {node.host for node in self.result.nodes if node.is_present}
+        return [node for node in self.cluster.nodes if node.host in self.reports and node.host in present]
+
+    def _find_renamed_clusters(self) -> list[Finding]:
+        return [
+            error
+            for node in self.cluster.nodes
+            if node.host in self.reports and node.is_present
+            for error in changes.find_renamed_cluster(node, self.cluster.nodes, self.reports[node.host])
+        ]
+
+    def _report_changed_variables(self) -> list[Finding]:
+        found: list[tuple[Finding, str]] = []
+        for node in self._list_inspected_nodes():
+            observed = self.observed[node.host]
+            own = [
+                *(observed.tables.refused if observed.tables and "citus_tables" in self.request.tags else ()),
+                *changes.find_unapplied_values(node, self.reports[node.host], observed.node_facts),
+                *changes.find_disabled_features(node, observed.node_facts),
+            ]
+            found += [(finding, node.host) for finding in own]
+        return merge_by_host(found)
+
+    def _is_backup_needed(self) -> bool:
+        """Whether no restore point would cover the cluster after this run, and the servers will archive their WAL."""
+        nodes = self._list_inspected_nodes()
+        is_configuring = not self.request.operation and "citus_configure" in self.request.tags
+        if any(
+            self.reports[node.host].awaits_archiving and not (is_configuring and node.may_restart) for node in nodes
+        ):
+            return False
+        primaries = groups.select_primaries(self.result.nodes, self.reports)
+        return any(
+            (each.coverage and each.coverage.differs)
+            or any(found.code == "BACKUP_REPOSITORY_CHANGED" for found in each.node_backup_probe)
+            for each in (self.observed[node.host] for node in primaries if node.host in self.reports)
         )
 
     def _select_successor(self) -> str | Finding:

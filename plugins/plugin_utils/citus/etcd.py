@@ -61,6 +61,7 @@ def validate_members(members: Sequence[EtcdMember], inventory: Inventory) -> Ite
 
 def check_host(name: str, report: EtcdDrift, release: str) -> Iterator[Finding]:
     """Yield the reasons why a host with this operating system release cannot run an etcd member."""
+    yield from report.refused
     version = versions.parse_series(report.version)
     if version < MINIMUM_VERSION and (version or release in RELEASES_WITH_OLD_ETCD):
         yield Finding(
@@ -73,7 +74,7 @@ def check_host(name: str, report: EtcdDrift, release: str) -> Iterator[Finding]:
         yield Finding(
             "ETCD_PORT_UNAVAILABLE",
             f"etcd cannot listen on {' and '.join(report.listen_errors)} on {name}",
-            "Stop the service that uses the port, or change etcd_address, etcd_client_port and etcd_peer_port. To use "
+            "Stop the service that uses the port, or change etcd_address or the etcd_*_port variable. To use "
             "an existing etcd cluster, set citus_etcd_endpoints",
         )
 

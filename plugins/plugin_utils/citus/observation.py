@@ -76,7 +76,9 @@ def build_options(action: ActionBase, task_vars: Variables, args: Variables) -> 
 
     `args["citus_facts"]` has the node's `packages`, `files` and `claims`, apart from those of Redis.
     """
-    options = {name: args[name] for name in ("cluster", "tables", "catalog", "citus_health") if name in args}
+    options = {
+        name: args[name] for name in ("cluster", "tables", "catalog", "citus_health", "coverage") if name in args
+    }
     if "node" in args:
         options |= {"node": build_citus_server_args(action, task_vars, args["node"]), **args.get("citus_facts", {})}
     if "etcd" in args:
@@ -113,6 +115,7 @@ def needs_changes(observed: Observation, required: Requirements) -> bool:
     return (
         differs
         or any(part.differs for part in parts if part)
+        or bool(observed.coverage and observed.coverage.differs)
         or has_unit_installed(facts, required.unwanted_pgbouncer_unit)
         or bool(observed.health_problems)
         or has_backup_services_installed(facts, required.unwanted_backup_unit)

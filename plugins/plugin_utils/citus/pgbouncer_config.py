@@ -25,7 +25,7 @@ MANAGED = {
     "listen_port": "Set citus_pgbouncer_port instead",
     "pool_mode": "Set citus_pgbouncer_pool_mode instead",
     "default_pool_size": "Set citus_pgbouncer_pool_size instead",
-    "auth_.*": "Remove it. citus_user and citus_client_networks determine who can log in",
+    "auth_.*": "Remove it. citus_client_networks, citus_users and citus_hba determine who can log in",
     "client_tls_(sslmode|cert_file|key_file)": "Remove it, because PgBouncer requires TLS with the node's certificate",
     "unix_socket_.*|admin_users|stats_users": "Remove it, because the admin console is not accessible",
     "user|pidfile|logfile|conffile": "Remove it, because systemd runs PgBouncer and collects its log",

@@ -10,6 +10,7 @@ from ..common import role_files
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import validate_variables
 from ..host import proxies
+from . import pgbouncer_access
 from .spec import Cluster
 
 OPTIONS = role_files.load_role_argument_spec("citus_proxy")
@@ -39,6 +40,9 @@ def list_proxy_hosts(inventory: Inventory) -> list[str]:
 
 def validate_proxies(inventory: Inventory, cluster: Cluster) -> Iterator[Finding]:
     """Yield the errors in the proxy variables of all application hosts."""
+    if pooled := next((node for node in cluster.nodes if node.pgbouncer), None):
+        addresses = {host: inventory.get_ssh_address_and_port(host)[0] for host in list_proxy_hosts(inventory)}
+        yield from pgbouncer_access.find_roles_excluded_from_proxies(pooled, addresses)
     first_hosts: dict[Machine, str] = {}
     for host in inventory.groups["app"]:
         declared = inventory.read(host, "citus_proxy", ("citus_proxy_",))

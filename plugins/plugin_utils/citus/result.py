@@ -56,5 +56,7 @@ class CitusCheck:
     lost: list[str] = field(default_factory=list)
     # The host to promote if the target of a switchover is lost, or "".
     successor: str = ""
+    # Whether the run ends with a backup and a restore point, because none would cover the cluster.
+    needs_backup: bool = False
     without_patroni: list[str] = field(default_factory=list)
     etcd: EtcdPlan = field(default_factory=EtcdPlan)

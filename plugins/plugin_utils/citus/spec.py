@@ -280,6 +280,10 @@ class Node(Member):
         return f"cistern-pgbouncer-{self.cluster}.service"
 
     @property
+    def pgbackrest_config_file(self) -> str:
+        return f"/etc/pgbackrest/cistern-{self.cluster}.conf"
+
+    @property
     def backup_unit(self) -> str:
         """The start of the names of the backup services and timers."""
         return f"cistern-citus-backup-{self.cluster}"

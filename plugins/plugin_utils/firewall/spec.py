@@ -161,7 +161,9 @@ class _Services:
                 readers = [*groups["monitoring"], *(self._proxy_hosts if node.is_coordinator else ())]
                 yield Port("citus_patroni_port", node.patroni.port, [*groups["citus"], *readers], scrapers)
             if node.pgbouncer:
-                yield Port("citus_pgbouncer_port", node.pgbouncer.port, networks=node.client_networks)
+                from ..citus import pgbouncer_access
+
+                yield Port("citus_pgbouncer_port", node.pgbouncer.port, networks=pgbouncer_access.list_networks(node))
 
     def _list_redis_ports(self, name: str) -> Iterator[Port]:
         instance, sentinel = self._redis.instances.get(name), self._redis.sentinels.get(name)

@@ -7,6 +7,7 @@ import re
 
 from ...module_utils.backup.citus.spec import BackedUpNode, CitusJobConfig, Coordinator, Retention
 from ...module_utils.backup.probe_spec import ProbeSpec, SettingsFile
+from ...module_utils.citus.coverage import CoverageSpec
 from ...module_utils.host.findings import Finding
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..citus import backup
@@ -44,8 +45,8 @@ class BackupModel:
     def __init__(self, cluster: ClusterModel) -> None:
         self.cluster, self.node = cluster, cluster.node
         self.settings = self.node.backup if cluster.is_present else None
-        prefix = f"/etc/pgbackrest/cistern-{self.node.cluster}"
-        self.config_path = f"{prefix}.conf"
+        self.config_path = self.node.pgbackrest_config_file
+        prefix = self.config_path.removesuffix(".conf")
         self.paths = backup.Paths(
             f"{self.node.backup_state_dir}/pgbackrest", f"{prefix}.ssh-key", f"{prefix}.known-hosts"
         )
@@ -120,6 +121,18 @@ class BackupModel:
             location=backup.describe_repository(self.settings),
             series=self.stanza,
             directory=self.repository_dir,
+        )
+
+    def describe_coverage(self) -> CoverageSpec | None:
+        """Return what the newest restore point must cover, or None if backups are disabled."""
+        if not self.settings:
+            return None
+        return CoverageSpec(
+            repository=backup.describe_repository(self.settings),
+            stanzas=[self.node.format_stanza_name(each) for each in self.cluster.present_nodes],
+            job_file=self._job_path,
+            state_file=f"{self.node.backup_state_dir}/facts.json",
+            has_ha=self.cluster.has_ha,
         )
 
     def build_units_spec(self) -> UnitsSpec:

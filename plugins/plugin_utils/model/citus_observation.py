@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 
 from ...module_utils.backup.probe_spec import ProbeSpec
 from ...module_utils.citus.catalog import CatalogSpec
+from ...module_utils.citus.coverage import CoverageSpec
+from ...module_utils.citus.inspection.spec import SOURCES_FILE
 from ...module_utils.citus.nodes.spec import NodesSpec
 from ...module_utils.citus.restore import journal
 from ...module_utils.citus.server.spec import ServerSpec
@@ -44,6 +46,7 @@ class Request:
     pgbouncer: UnitsSpec | None = None
     node_backup: UnitsSpec | None = None
     node_backup_probe: ProbeSpec | None = None
+    coverage: CoverageSpec | None = None
     etcd: EtcdSpec | None = None
     needs_changes: dict[str, Requirements | None] = field(default_factory=dict)
 
@@ -83,7 +86,7 @@ def _build_node_request(model: ServerModel) -> Request:
         node=server,
         citus_facts=FactsRequest(
             packages=[*packages.required, f"{node.citus_package_prefix}*"],
-            files=[citus_package.SOURCES_FILE, citus_package.CREATECLUSTER_FILE, start_file, restore_marker],
+            files=[SOURCES_FILE, citus_package.CREATECLUSTER_FILE, start_file, restore_marker],
             claims=model.check.claims.get(model.host),
         ),
         cluster=model.build_nodes_spec() if coordinates else None,
@@ -95,5 +98,6 @@ def _build_node_request(model: ServerModel) -> Request:
         pgbouncer=citus_pgbouncer.build_units_spec(model) if has_pgbouncer else None,
         node_backup=model.backup.build_units_spec() if model.is_backed_up else None,
         node_backup_probe=model.backup.describe_probe(),
+        coverage=model.backup.describe_coverage(),
         needs_changes={"node": requirements},
     )

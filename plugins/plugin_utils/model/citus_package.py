@@ -7,13 +7,14 @@ import pathlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
+from ...module_utils.citus.inspection.spec import SOURCES_FILE
 from ...module_utils.citus.server.spec import Upgrade
 from ...module_utils.host import versions
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.packages import Package
 from ...module_utils.host.repositories import Candidates, Query, Source, WantedPackage
-from ..citus import high_availability
+from ..citus import changes, high_availability
 from ..citus.observation import Packages
 from ..common import certificates, repositories
 from ..common.repositories import Repository
@@ -21,7 +22,6 @@ from ..common.results import Register
 from .base import build_file_spec
 from .citus_cluster import ClusterModel
 
-SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
 
 
@@ -79,33 +79,6 @@ def list_packages(model: ClusterModel) -> Packages:
     return Packages(names, node.server_packages, node.package_hold)
 
 
-def list_repositories(model: ClusterModel) -> dict[str, Repository]:
-    """Return the APT repositories by name."""
-    node, release = model.node, model.facts.release
-    pgdg = dataclasses.replace(
-        repositories.PGDG_KEY,
-        uri="https://apt.postgresql.org/pub/repos/apt",
-        suite=f"{release}-pgdg",
-        components=["main"],
-    )
-    community = dataclasses.replace(
-        repositories.CITUS_KEY,
-        uri=f"https://repos.citusdata.com/community/{model.facts.distribution.lower()}/",
-        suite=release,
-        components=["main"],
-    )
-    vendors = {
-        "postgresql": pgdg if node.postgresql_package_source == "pgdg" else None,
-        "citus": None if node.apt_repositories["citus_apt_repository"].get("uri") else community,
-    }
-    if node.postgresql_package_source == "distribution":
-        del vendors["postgresql"]
-    return {
-        name: repositories.describe(f"{name}_apt_repository", node.apt_repositories[f"{name}_apt_repository"], vendor)
-        for name, vendor in vendors.items()
-    }
-
-
 def _describe_source(name: str, repository: Repository) -> Source:
     return Source(
         name=name,
@@ -127,7 +100,8 @@ def attach_signing_key(source: Source) -> Source:
 
 
 def _list_sources(model: ClusterModel) -> list[Source]:
-    return [_describe_source(name, repository) for name, repository in list_repositories(model).items()]
+    found = changes.list_repositories(model.node, model.facts)
+    return [_describe_source(name, repository) for name, repository in found.items()]
 
 
 def build_apt_query(model: ClusterModel) -> Query:

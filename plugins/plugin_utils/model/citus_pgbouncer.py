@@ -5,7 +5,7 @@ from __future__ import annotations
 from ...module_utils.host.certificate import Pair
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ...module_utils.units.validate import ROOT
-from ..citus import observation, pgbouncer_config, spec
+from ..citus import observation, pgbouncer_access, pgbouncer_config, spec
 from .base import build_file_spec
 from .citus_cluster import ClusterModel
 
@@ -34,8 +34,7 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
         "socket_dir": spec.SOCKET_DIR,
         "auth_user": "postgres",
         "addresses": ",".join(node.bind),
-        "client_networks": node.client_networks,
-        "application_roles": node.roles,
+        "networks_by_role": pgbouncer_access.list_networks_by_role(node),
         "tls": Pair(spec.CERTIFICATE_FILE, spec.KEY_FILE),
         "settings": settings,
         "startup_settings": {name: settings[name] for name in pgbouncer_config.NEED_RESTART if name in settings},

@@ -10,7 +10,16 @@ from ...module_utils.citus.patroni.api import Api
 from ...module_utils.citus.spec import Node
 from ...module_utils.doctor.observe import ProbeResult
 from ...module_utils.doctor.proxies import ProxySpec
-from ...module_utils.doctor.spec import CitusServer, EnvFile, EtcdServer, Patroni, ProbeSpec, RedisServer, Server
+from ...module_utils.doctor.spec import (
+    CitusServer,
+    EnvFile,
+    EtcdServer,
+    Patroni,
+    ProbeSpec,
+    RedisServer,
+    Repository,
+    Server,
+)
 from ...module_utils.host.certificate import Certificate
 from ...module_utils.redis import tls
 from ..app_env import dotenv, env_file
@@ -154,6 +163,7 @@ class Doctor(Client):
             packages=node.server_packages,
             patroni=patroni,
             nodes=self._list_nodes_to_check(node),
+            repository=Repository(node.pgbackrest_config_file, node.format_stanza_name(node)) if node.backup else None,
         )
 
     def _list_nodes_to_check(self, node: spec.Node) -> list[Node]:

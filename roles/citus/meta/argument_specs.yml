@@ -305,7 +305,8 @@ argument_specs:
           - A distributed table requires its distribution C(column), and accepts C(shard_count) and C(colocate_with). C(colocate_with) is a table
             name, or a group name of your choice that several tables share.
           - A table that does not exist yet is reported. Rerun the playbook after the application's migration has created it.
-          - B(On change:) live. A run refuses to redistribute a table, and prints the statement for that. The table of a deleted entry stays distributed.
+          - B(On change:) live. A run refuses to redistribute a table, and prints the statement for that. The table of a deleted entry stays distributed,
+            and is reported while other entries remain.
         type: dict
         default: {}
       citus_auto_rebalance:

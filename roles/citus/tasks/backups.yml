@@ -13,3 +13,8 @@
     - __citus_check.ha and citus_auto_rebalance | bool and not ansible_check_mode
     - __citus_node.is_coordinator and __citus_node.is_present
   tags: [citus, citus_topology]
+
+- name: Back up the cluster after a change of its nodes or its repository
+  ansible.builtin.include_tasks: {file: cover.yml, apply: {tags: [citus, citus_backup]}}
+  when: __citus_validated.needs_backup
+  tags: [citus, citus_backup]

@@ -1,4 +1,9 @@
 ---
+- name: Move the proxies to PostgreSQL before PgBouncer stops
+  ansible.builtin.include_tasks: proxies.yml
+  vars: {__citus_moves_proxies: true}
+  when: not citus_pgbouncer | bool and not ansible_check_mode
+
 - name: Configure or remove PgBouncer
   cistern.core.systemd_units:
     service: "{{ __citus_pgbouncer }}"
@@ -48,3 +53,8 @@
   when:
     - citus_pgbouncer | bool
     - __citus_node.is_present and __citus_node.is_coordinator and not ansible_check_mode
+
+- name: Move the proxies to PgBouncer's port without delay
+  ansible.builtin.include_tasks: proxies.yml
+  vars: {__citus_moves_proxies: true}
+  when: citus_pgbouncer | bool and __citus_pgbouncer_configured is changed and not ansible_check_mode

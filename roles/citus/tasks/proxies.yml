@@ -9,7 +9,7 @@
     __proxy_service: citus
     __proxy_hosts: "{{ lookup('cistern.core.spec', 'proxy.included_hosts') }}"
   when:
-    - not __cistern_updates_proxies | default(false)
+    - __citus_moves_proxies | default(false) or not __cistern_updates_proxies | default(false)
     - __proxy_hosts != []
   run_once: true
   tags: [citus, citus_configure]

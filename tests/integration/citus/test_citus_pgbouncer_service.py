@@ -8,6 +8,7 @@ import socket
 import subprocess
 import time
 
+import citus_specs
 import local_role
 import psycopg2
 import pytest
@@ -37,8 +38,9 @@ class Pooler:
             self.port = probe.getsockname()[1]
         self.write_files()
 
-    def write_files(self, networks=("192.0.2.0/24", "2001:db8::/32", "127.0.0.0/8"), config=None):
+    def write_files(self, networks=("192.0.2.0/24", "2001:db8::/32", "127.0.0.0/8"), config=None, **variables):
         directory = self.server.directory
+        variables |= {"citus_pgbouncer": True, "citus_user": "app", "citus_client_networks": list(networks)}
         shutil.rmtree(directory / "tls", ignore_errors=True)
         tls = self.authority.certificate_for(directory / "tls", address=self.server.address)
         os.chown(tls["sslkey"], OS_USER.pw_uid, -1)
@@ -46,7 +48,6 @@ class Pooler:
         values = {
             "citus_database": "chat",
             "citus_port": self.server.port,
-            "client_networks": list(networks),
             "citus_pgbouncer_port": self.port,
             "citus_pgbouncer_pool_mode": self.mode,
             "citus_pgbouncer_pool_size": 1,
@@ -57,12 +58,15 @@ class Pooler:
             "socket_dir": str(directory),
             "auth_user": self.server.user,
             "addresses": self.server.address,
-            "application_roles": ["app", "app_b"],
             "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
         }
-        for name in ("cistern.ini", "cistern-hba.conf", "cistern.sh", "cistern-check.sh"):
+        for name in ("cistern.ini", "cistern.sh", "cistern-check.sh"):
             file = {"path": name, "template": f"etc/pgbouncer/{name}.j2", "vars": values}
             (directory / name).write_text(local_role.render_file("citus", {}, file)["content"])
+        registers = {"db1": {"__citus_check": citus_specs.dump_check([citus_specs.build_member("db1", True)])}}
+        resolved = citus_specs.build_inventory({"db1": variables}, registers=registers)["db1"]
+        rules = citus_specs.render(resolved, citus_specs.derive("pgbouncer", resolved)["files"], "-hba.conf")
+        (directory / "cistern-hba.conf").write_text(rules)
 
     def start(self):
         command, environment = ["sh", self.server.directory / "cistern.sh"], {**os.environ, "PATH": PATH}
@@ -199,3 +203,32 @@ def test_pgbouncer_settings_are_checked_applied_and_reverted(poolers):
         pooler.process.send_signal(signal.SIGHUP)
         wait_until(lambda config=config: is_accepted(pooler, options=options) == bool(config))
         assert is_accepted(pooler)
+
+
+@pytest.mark.parametrize("poolers", ["session"], indirect=True)
+def test_other_users_keep_exactly_their_access_through_pgbouncer(poolers):
+    pooler, server = poolers[0], poolers[0].server
+    server.sql("CREATE TABLE notes (id int); GRANT SELECT ON notes TO other", database="chat")
+    user, here, elsewhere = {"name": "other", "password": "one"}, "127.0.0.0/8", "192.0.2.0/24"
+    rule, local = {"user": "other", "address": here}, {"user": "other", "type": "local"}
+    for variables, expected in (
+        ({"citus_users": [user]}, True),
+        ({"citus_users": [{**user, "networks": [elsewhere]}]}, False),
+        ({"citus_users": [{**user, "networks": [elsewhere]}], "citus_hba": [{**rule, "user": "all"}]}, True),
+        ({"citus_users": [user], "citus_hba": [{**rule, "method": "reject"}]}, False),
+        ({"citus_hba": [rule, local]}, True),
+        ({"citus_hba": [{**rule, "database": "postgres"}, local]}, False),
+        ({"citus_users": [{**user, "networks": [here]}], "networks": [elsewhere]}, True),
+        ({}, False),
+    ):
+        pooler.write_files(**variables)
+        pooler.process.send_signal(signal.SIGHUP)
+        wait_until(lambda expected=expected: is_accepted(pooler, user="other") == expected)
+        assert is_accepted(pooler) == ("networks" not in variables)
+        for overrides in ({"password": "wrong"}, {"sslmode": "disable"}, {"dbname": "pgbouncer"}):
+            assert not is_accepted(pooler, user="other", **overrides)
+        if expected:
+            with connect(pooler, user="other") as connection:
+                assert query(connection, "SELECT count(*) FROM notes") == 0
+                with pytest.raises(psycopg2.errors.InsufficientPrivilege):
+                    query(connection, "INSERT INTO notes VALUES (1) RETURNING id")

@@ -1,6 +1,10 @@
 """The citus_table module against a running cluster."""
 
-from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import detect_table_drift
+from ansible_collections.cistern.core.plugins.module_utils.citus.catalog import CatalogSpec, Extension
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import (
+    detect_catalog_drift,
+    detect_table_drift,
+)
 from ansible_collections.cistern.core.plugins.module_utils.citus.tables.spec import TablesSpec
 from local_citus import APPLICATION, DATABASE, TABLES
 from local_host import ModuleFailed
@@ -83,3 +87,18 @@ def test_superuser_session_does_not_execute_operators_defined_by_the_application
     # The attack succeeds against a session with the default search path.
     cluster.sql("SELECT current_user || '.'")
     assert cluster.value(is_superuser)
+
+
+def test_inspection_refuses_a_redistribution_and_reports_deleted_entries(cluster):
+    where = cluster.coordinator.module_params(DATABASE)
+    tables = {**TABLES, "users": {"column": "user_id", "shard_count": 8}}
+    assert detect_table_drift(TablesSpec(**where, tables=tables)).refused == [Message("CITUS_SHARD_COUNT_MISMATCH")]
+    tables = {name: table for name, table in TABLES.items() if name != "messages"}
+    assert Message("CITUS_TABLE_UNDECLARED", "messages") in detect_table_drift(TablesSpec(**where, tables=tables)).notes
+
+    cluster.sql("CREATE EXTENSION earthdistance CASCADE")
+    cluster.sql("CREATE EXTENSION pg_trgm", user=APPLICATION)
+    declared = CatalogSpec(**where, owner=APPLICATION, extensions=[Extension("earthdistance")])
+    assert detect_catalog_drift(declared).notes == []
+    notes = detect_catalog_drift(CatalogSpec(**where, owner=APPLICATION)).notes
+    assert notes == [Message("CITUS_EXTENSION_UNDECLARED", "earthdistance")]

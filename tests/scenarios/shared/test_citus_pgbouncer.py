@@ -1,4 +1,4 @@
-"""PgBouncer runs where the inventory enables it, and admits only the application."""
+"""PgBouncer runs where the inventory enables it, and admits only valid logins."""
 
 import psycopg
 import pytest

@@ -3,7 +3,7 @@
 import citus_specs
 import local_role
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.citus import claims, pgbouncer_config
+from ansible_collections.cistern.core.plugins.plugin_utils.citus import claims, pgbouncer_access, pgbouncer_config
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.variables import validate_variables
 from messages import extract_error_code
 
@@ -104,3 +104,29 @@ def test_pgbouncer_port_is_included_in_the_port_conflict_check():
 def test_rejects_citus_variables_that_are_incompatible_with_pgbouncer(values, codes):
     errors = validate_variables(make_node(**values))
     assert [*map(extract_error_code, errors)] == codes
+
+
+RULE = {"user": "ops", "address": "10.2.0.0/16"}
+USER = {"name": "ops", "password": "password of the operators", "networks": ["10.2.0.0/16"]}
+
+
+@pytest.mark.parametrize(
+    ("values", "severities"),
+    [
+        ({"citus_users": [USER]}, []),
+        ({"citus_hba": [{**RULE, "user": "chat_app"}]}, []),
+        ({"citus_hba": [RULE]}, ["critical"]),
+        ({"citus_hba": [RULE, {"user": "ops", "type": "local"}]}, []),
+        ({"citus_hba": [{**RULE, "address": "10.3.0.0/16"}]}, []),
+        ({"citus_hba": [{**RULE, "address": "app.example"}]}, ["warning"]),
+        ({"citus_hba": [{**RULE, "method": "cert"}]}, ["warning"]),
+        ({"citus_users": [USER], "citus_hba": [{**RULE, "user": "+staff", "method": "reject"}]}, ["critical"]),
+    ],
+)
+def test_reports_roles_that_pgbouncer_would_lock_out_of_the_proxy(values, severities):
+    found = pgbouncer_access.find_roles_excluded_from_proxies(make_node(**values), {"app1": "10.2.0.1"})
+    assert [each.severity for each in found] == severities
+
+
+def test_pgbouncer_port_admits_the_networks_of_all_its_roles():
+    assert pgbouncer_access.list_networks(make_node(citus_users=[USER])) == ["10.2.0.0/16", "10.1.0.0/16"]

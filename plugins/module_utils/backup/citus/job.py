@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from ...citus import client
+from ...citus.coverage import Scope
 from ...citus.restore.points import BaseBackup, RestorePoint
 from ...citus.spec import Connection
 from ...host.findings import Finding
@@ -38,6 +39,8 @@ class JobState:
     # Unix times of the last successful test restore and of the newest restore point, or 0.
     verified_at: float = 0
     point_created_at: float = 0
+    # The repository and the nodes of that restore point.
+    point_scope: Scope | None = None
     # Set if the newest restore point is much smaller than an earlier one.
     drop: SizeDrop | None = None
     # Whether the last job reached the repository, and the backups that it found there, oldest first.

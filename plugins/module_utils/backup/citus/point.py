@@ -13,6 +13,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
 from ...citus.client import Session
+from ...citus.coverage import describe_scope
 from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
 from ...citus.spec import split_endpoint
 from ...host import wait
@@ -80,8 +81,10 @@ def main(job: Job) -> CitusBackupResult:
         except (BackupFailed, OSError):
             metrics.record_result(job, lambda state: replace(state, point=Outcome(False, at)))
             raise
+        scope = describe_scope(job.config.shown, (each.stanza for each in point.nodes.values()), map(int, point.nodes))
         metrics.record_result(
-            job, lambda state: replace(state, point=Outcome(True, at), point_created_at=at, drop=drop)
+            job,
+            lambda state: replace(state, point=Outcome(True, at), point_created_at=at, point_scope=scope, drop=drop),
         )
     text = f"created restore point {name} on {len(point.nodes)} nodes in {time.time() - at:.1f} s"
     if not is_listed:

@@ -2,32 +2,45 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from ...etcd import health as etcd_health
 from ...etcd import observe as etcd
-from ...etcd.plan import plan_member_changes
+from ...etcd.plan import find_changed_endpoints, list_new_ports, plan_member_changes
 from ...etcd.spec import PACKAGE, EtcdSpec
-from ...host import packages
+from ...host import fs, packages
 from ...host.errors import LosesData, Refused
 from ...host.findings import format_all
 from ...host.safety import describe_steps, refuse_unconfirmed_risks
 from ...units.drift import Drift, observe_host
-from .. import catalog, client, cluster, health
+from .. import catalog, client, cluster, coverage, health
 from ..nodes.apply import plan_safe_changes
 from ..nodes.observe import observe_nodes, use_current_primaries
 from ..nodes.plan import collect_node_warnings
 from ..nodes.spec import NodesSpec
+from ..patroni.api import ApiError
 from ..server.apply import FAILURES, describe_failure
+from ..server.identity import list_installed_clusters
 from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
-from ..server.plan import list_warnings, plan_server_changes
+from ..server.plan import check_etcd_hosts, list_warnings, plan_server_changes
 from ..server.spec import ServerSpec
 from ..server.state import ServerState
 from ..tables.observe import observe_tables
-from ..tables.plan import collect_table_warnings, plan_table_distribution
+from ..tables.plan import collect_table_warnings, find_undeclared_tables, plan_table_distribution
 from ..tables.spec import TablesSpec, parse_tables
-from .spec import CatalogDrift, CitusObservation, CitusRequest, ClusterDrift, EtcdDrift, GroupMember, NodeDrift
+from .spec import (
+    SOURCES_FILE,
+    CatalogDrift,
+    CitusObservation,
+    CitusRequest,
+    ClusterDrift,
+    EtcdDrift,
+    GroupMember,
+    NodeDrift,
+    TablesDrift,
+)
 
 
 def observe_citus_host(request: CitusRequest) -> CitusObservation:
@@ -39,6 +52,9 @@ def observe_citus_host(request: CitusRequest) -> CitusObservation:
     users = detect_catalog_drift(request.catalog) if request.catalog and not is_standby else None
     problems = cluster.find_health_problems(request.citus_health, {}) if request.citus_health else None
     member = detect_etcd_drift(request.etcd) if request.etcd else None
+    is_covered = None
+    if request.coverage and node and not is_standby:
+        is_covered = not coverage.is_backup_due(request.coverage, node.metadata)
     host = observe_host(request)
     return replace(
         CitusObservation(**vars(host)),
@@ -47,6 +63,7 @@ def observe_citus_host(request: CitusRequest) -> CitusObservation:
         tables=tables,
         catalog=users,
         etcd=member,
+        coverage=None if is_covered is None else Drift(differs=not is_covered),
         citus_health=None if problems is None else Drift(differs=False, health=problems),
         notes=[*host.notes, *(note for part in (node, nodes, tables, users) if part for note in part.notes)],
     )
@@ -62,6 +79,7 @@ def detect_node_drift(spec: ServerSpec) -> NodeDrift:
 def describe_node(server: Server) -> NodeDrift:
     spec, state = server.spec, server.state
     member = _describe_group_member(state) if spec.patroni else None
+    archive_mode = state.running.settings.get("archive_mode") if state.running else None
     report = NodeDrift(
         differs=True,
         errors=find_host_problems(spec),
@@ -74,6 +92,9 @@ def describe_node(server: Server) -> NodeDrift:
         free_bytes=state.free_bytes,
         has_network_repository=bool(spec.repository_dir) and is_on_network_file_system(spec.repository_dir),
         postgres_uid=read_superuser_uid(),
+        awaits_archiving=bool(spec.archive_command and archive_mode and archive_mode.setting == "off"),
+        package_sources=re.findall(r"^URIs: (.*)", fs.read_text_or_empty(SOURCES_FILE), re.MULTILINE),
+        other_clusters=[] if state.configured_data else [*list_installed_clusters()],
     )
     if member:
         is_leader = member.is_managed and member.role == "primary"
@@ -83,9 +104,19 @@ def describe_node(server: Server) -> NodeDrift:
         refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     except Refused as refusal:
         return replace(report, refused=list(refusal.args))
+    if (moved := check_etcd_hosts(spec, state)) and _is_etcd_available(server):
+        return replace(report, refused=[moved])
     awaits_patroni = member is not None and not member.is_managed
     notes = format_all(list_warnings(spec, state))
     return replace(report, differs=bool(steps) or awaits_patroni, notes=notes, differences=describe_steps(steps))
+
+
+def _is_etcd_available(server: Server) -> bool:
+    try:
+        Patroni(server).read_group()
+    except ApiError:
+        return False
+    return True
 
 
 def _describe_group_member(state: ServerState) -> GroupMember:
@@ -117,15 +148,20 @@ def detect_cluster_drift(spec: NodesSpec) -> ClusterDrift:
         return ClusterDrift(differs=True)
 
 
-def detect_table_drift(spec: TablesSpec) -> Drift:
+def detect_table_drift(spec: TablesSpec) -> TablesDrift:
     """Compare the tables' distribution with the inventory. Errors count as drift, so that citus_table reports them."""
     try:
         with client.connect(spec, client.OBSERVE_TIMEOUT) as session:
             state = observe_tables(session)
         tables = parse_tables(spec.tables)
-        return Drift(bool(plan_table_distribution(tables, state)), format_all(collect_table_warnings(tables, state)))
     except client.FAILURES:
-        return Drift(differs=True)
+        return TablesDrift(differs=True)
+    try:
+        steps = plan_table_distribution(tables, state)
+    except Refused as refusal:
+        return TablesDrift(differs=True, refused=list(refusal.args))
+    warnings = [*collect_table_warnings(tables, state), *find_undeclared_tables(tables, state)]
+    return TablesDrift(bool(steps), format_all(warnings))
 
 
 def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
@@ -143,7 +179,9 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
     changes = catalog.plan_catalog_changes(spec, state)
     return CatalogDrift(
         differs=changes != catalog.CatalogChanges(),
-        notes=format_all(catalog.find_undeclared_users(spec, state)),
+        notes=format_all(
+            [*catalog.find_undeclared_users(spec, state), *catalog.find_undeclared_extensions(spec, state)]
+        ),
         changes=changes,
         errors=catalog.find_unavailable_extensions(spec, state),
         libraries=state.libraries,
@@ -161,5 +199,6 @@ def detect_etcd_drift(spec: EtcdSpec) -> EtcdDrift:
         is_running=bool(state.unit.pid),
         members=state.members,
         version=package.version if package else "",
-        listen_errors=[] if state.unit.pid else etcd.find_listen_errors(spec.bind, spec.ports),
+        listen_errors=etcd.find_listen_errors(spec.bind, list_new_ports(spec, state)),
+        refused=find_changed_endpoints(spec, state),
     )

@@ -12,12 +12,16 @@ from ...host.findings import Finding
 from ...units.drift import Drift, HostObservation
 from ...units.spec import HostRequest
 from ..catalog import CatalogChanges, CatalogSpec
+from ..coverage import CoverageSpec
 from ..nodes.spec import NodesSpec
+from ..server.identity import InstalledCluster
 from ..server.spec import ServerSpec
 from ..server.state import DatabaseState
 from ..spec import Connection
 from ..state import Metadata
 from ..tables.spec import TablesSpec
+
+SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 
 
 @dataclass(frozen=True)
@@ -28,6 +32,7 @@ class CitusRequest(HostRequest):
     catalog: CatalogSpec | None = None
     etcd: EtcdSpec | None = None
     citus_health: Connection | None = None
+    coverage: CoverageSpec | None = None
 
 
 @dataclass(frozen=True)
@@ -68,6 +73,12 @@ class NodeDrift(Drift):
     # Whether a `posix` backup repository is on a network file system, where the nodes need the same UID.
     has_network_repository: bool = False
     postgres_uid: int | None = None
+    # Whether WAL archiving is configured in the inventory, and starts only when the running server restarts.
+    awaits_archiving: bool = False
+    # The URIs in SOURCES_FILE.
+    package_sources: list[str] = field(default_factory=list)
+    # The machine's other nodes, if this one is not installed.
+    other_clusters: list[InstalledCluster] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -75,6 +86,12 @@ class ClusterDrift(Drift):
     """The coordinator's list of nodes."""
 
     # The reasons why the changes would lose data.
+    refused: list[Finding] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class TablesDrift(Drift):
+    # The reasons why the tables cannot be distributed as declared.
     refused: list[Finding] = field(default_factory=list)
 
 
@@ -98,17 +115,21 @@ class EtcdDrift(Drift):
     members: list[Member] = field(default_factory=list)
     # The installed package's version, or "".
     version: str = ""
-    # Each port on which a stopped member could not listen, with the reason.
+    # Each port on which the member could not listen, with the reason.
     listen_errors: list[str] = field(default_factory=list)
+    # The changes of its address and ports, which a member with data cannot make.
+    refused: list[Finding] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
 class CitusObservation(HostObservation):
-    """A standby omits `cluster`, `tables` and `catalog`."""
+    """A standby omits `cluster`, `tables`, `catalog` and `coverage`."""
 
     node: NodeDrift | None = None
     cluster: ClusterDrift | None = None
-    tables: Drift | None = None
+    tables: TablesDrift | None = None
     catalog: CatalogDrift | None = None
     etcd: EtcdDrift | None = None
     citus_health: Drift | None = None
+    # It differs if the cluster needs a backup and a restore point.
+    coverage: Drift | None = None

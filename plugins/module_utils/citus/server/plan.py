@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 
 from ...host import files, haproxy, logrotate
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ..patroni.spec import PROXY_COMMENT, PatroniSpec
+from . import identity
 from .settings import PATRONI_PARAMETERS, format_value
 from .spec import DesiredServer, ServerSpec
 from .state import PatroniState, ServerState, is_cloned_by_patroni, predict_limits_after_restart
@@ -38,8 +38,6 @@ NON_FILE_SOURCES = {
 }
 # Patroni repeats these settings in postgresql.conf or on the command line, with the inventory's values.
 SET_BY_PATRONI = (*PATRONI_PARAMETERS, "listen_addresses", "port", "wal_level", "citus.local_hostname")
-# Lines of Patroni's configuration file that identify a member to etcd and to the other nodes.
-IDENTITY = re.compile(r"^ *(?:scope|name|group|database|connect_address): .*$", re.MULTILINE)
 
 
 def plan_server_changes(spec: DesiredServer, state: ServerState) -> list[ServerStep]:
@@ -95,6 +93,7 @@ def select_restart_steps(steps: list[ServerStep], check_mode: bool, has_patroni:
 
 
 def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[Finding]:
+    yield from _find_changed_names(spec, state)
     if state.patroni.is_managed:
         yield from _find_unsupported_patroni_changes(spec, state)
     elif state.running and state.running.is_standby:
@@ -126,6 +125,28 @@ def _find_unsupported_changes(spec: ServerSpec, state: ServerState) -> Iterator[
         )
 
 
+def _find_changed_names(spec: ServerSpec, state: ServerState) -> Iterator[Finding]:
+    """pg_hba.conf has the names even while the server is stopped. A restore writes the inventory's names to it."""
+    wanted = {"citus_database": spec.database.name, "citus_user": spec.database.roles[0]}
+    is_applied = state.database.has_citus and state.database.owner == wanted["citus_user"]
+    if is_applied or not (state.exists and state.data.has_databases):
+        return
+    for name, current in identity.parse_application(_read_text(state, f"{spec.config_dir}/pg_hba.conf")).items():
+        if current != wanted[name]:
+            yield Finding(
+                "CITUS_NAME_CHANGED",
+                f"{name} is {wanted[name]}, but {spec.host} was created with {current}. The application would lose "
+                "access to its tables",
+                f"Set {name}: {current}. For another login, use citus_users. To change the name, load a dump into a "
+                "new cluster; see docs/citus/load-dump.md",
+            )
+
+
+def _read_text(state: ServerState, path: str) -> str:
+    found = state.files.get(path)
+    return (found and found.text) or ""
+
+
 def _find_locale_problems(spec: ServerSpec, state: ServerState) -> Iterator[Finding]:
     wanted, current = spec.database.locale, state.database.locale
     if current and current != wanted:
@@ -149,15 +170,34 @@ def _find_unsupported_patroni_changes(spec: ServerSpec, state: ServerState) -> I
         problem = f"citus_ha is false, but Patroni manages {spec.host}"
         yield Finding("CITUS_HA_DISABLE_UNSUPPORTED", problem, "Set citus_ha: true")
         return
-    current = state.files.get(spec.patroni.config)
-    new = {file.path: file.text for file in spec.files}[spec.patroni.config]
-    if changed := sorted({*IDENTITY.findall((current and current.text) or "")} - {*IDENTITY.findall(new or "")}):
-        yield Finding(
-            "CITUS_HA_IDENTITY_CHANGED",
-            f"The inventory changes the name, address, port, group or scope of {spec.host}, but these cannot change "
-            f"once Patroni manages the node. Patroni currently uses {', '.join(line.strip() for line in changed)}",
-            "Restore these values in the inventory. To move a node, add a new standby and then remove the old node",
-        )
+    current, wanted = map(identity.parse_patroni_identity, _read_patroni_configs(spec, state))
+    for name, value in current.items():
+        if wanted.get(name) != value:
+            yield Finding(
+                "CITUS_HA_IDENTITY_CHANGED",
+                f"{name} is {wanted.get(name)} for {spec.host}, but Patroni uses {value}, and this cannot change once "
+                "Patroni manages the node",
+                f"Set {name} back to {value}. To move a node, add a new standby and then remove the old node",
+            )
+
+
+def _read_patroni_configs(spec: ServerSpec, state: ServerState) -> tuple[str, str]:
+    """Return the current and the desired content of Patroni's configuration file."""
+    path = spec.patroni.config if spec.patroni else ""
+    return _read_text(state, path), next((file.text or "" for file in spec.files if file.path == path), "")
+
+
+def check_etcd_hosts(spec: ServerSpec, state: ServerState) -> Finding | None:
+    """Return an error if Patroni would keep none of its etcd hosts. It applies only while that etcd cluster works."""
+    current, wanted = map(identity.parse_etcd_hosts, _read_patroni_configs(spec, state))
+    if not (state.patroni.is_running and current) or {*current} & {*wanted}:
+        return None
+    return Finding(
+        "CITUS_ETCD_CHANGED",
+        f"citus_etcd_endpoints or the group citus_etcd has the hosts {', '.join(wanted)}, but Patroni uses "
+        f"{', '.join(current)}. While the nodes use different etcd clusters, each could elect a primary",
+        "Restore the previous hosts. Then replace one etcd member at a time; see docs/citus/etcd.md",
+    )
 
 
 def _plan_patroni_steps(cluster: str, spec: PatroniSpec, state: PatroniState) -> list[ServerStep]:

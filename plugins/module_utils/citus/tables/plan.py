@@ -267,5 +267,20 @@ def collect_table_warnings(tables: Mapping[str, Table], state: TablesState) -> l
     return [finding.as_warning() for finding in found]
 
 
+def find_undeclared_tables(tables: Mapping[str, Table], state: TablesState) -> Iterator[Finding]:
+    """Yield a warning about the distributed and reference tables that the inventory does not list."""
+    names = [
+        strip_public_schema(name)
+        for name, table in sorted(state.tables.items())
+        if name not in tables and table.type in ("distributed", "reference") and not table.partition_of
+    ]
+    if names:
+        yield Finding(
+            "CITUS_TABLE_UNDECLARED",
+            f"these tables are not in citus_tables and stay distributed: {', '.join(names)}",
+            "List them there, or make each a local table with SELECT undistribute_table('<table>')",
+        ).as_warning()
+
+
 def _format_sizes(names: list[str], state: TablesState) -> str:
     return ", ".join(f"{strip_public_schema(name)} ({format_pg_size(state.tables[name].bytes)})" for name in names)

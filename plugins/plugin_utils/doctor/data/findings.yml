@@ -219,6 +219,8 @@ __doctor_findings:
   CITUS_STOPPED: {severity: critical, topic: Database, means: the unit is stopped, warning_on_replica: true}
   CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
   CITUS_USER_UNDECLARED: {severity: warning, topic: Database, means: a user was deleted from citus_users but still exists}
+  CITUS_BACKUP_INCOMPLETE: {severity: warning, topic: Database, means: no restore point has a backup of exactly the current nodes}
+  CITUS_BACKUP_UNREADABLE: {severity: warning, topic: Database, means: a primary cannot read the backup repository}
   CITUS_NOT_ENABLED: {severity: warning, topic: Database, means: the unit does not start at boot}
   CITUS_RESTART_PENDING: {severity: warning, topic: Database, means: the server has not been restarted since an upgrade}
   CITUS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Database, means: a security update for PostgreSQL is available}

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ....module_utils.backup.citus.base_backup import find_base_backup
 from ....module_utils.citus import health, membership
 from ....module_utils.citus.state import COORDINATOR, Topology
 from ....module_utils.doctor.citus import CitusState
@@ -38,6 +39,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         yield from _check_certificates(case, host, "citus", state)
         if host not in standbys:
             yield from _check_users(case, node, state)
+    yield from _check_backups(case)
     for host, _instance, redis in case.iter_instances():
         yield from _check_certificates(case, host, "redis", redis)
 
@@ -81,6 +83,38 @@ def _check_users(case: Diagnosis, node: Node, state: CitusState) -> Iterator[Doc
         yield case.make_finding(
             "CITUS_USER_UNDECLARED", node.host, text, evidence, case.format_playbook_command("citus")
         )
+
+
+def _check_backups(case: Diagnosis) -> Iterator[DoctorFinding]:
+    """Check that citus_restore could restore `latest` to the inventory's nodes. Each may have its own repository."""
+    found = {
+        node.format_stanza_name(node): (node, state.backup)
+        for _host, node, state in case.iter_citus_nodes()
+        if node.is_present and state.backup
+    }
+    for node, own in found.values():
+        if own.error:
+            text, fix = "The backup repository cannot be read.", case.format_playbook_command("citus", "--check")
+            yield case.make_finding("CITUS_BACKUP_UNREADABLE", node.host, text, {"error": own.error}, fix)
+        elif node.is_coordinator and case.cluster:
+            backups = {stanza: each.backups for stanza, (_node, each) in found.items() if not each.error}
+            usable = (
+                point
+                for point in own.points
+                if all(
+                    find_base_backup(each, backups[each.stanza], point.at)
+                    for each in point.nodes.values()
+                    if each.stanza in backups
+                )
+            )
+            latest = next(usable, None)
+            covered = sorted(each.stanza for each in latest.nodes.values()) if latest else []
+            wanted = sorted({node.format_stanza_name(each) for each in case.cluster.nodes if each.is_present})
+            if covered != wanted:
+                text = "No restore point has a backup of exactly the current nodes, so `latest` cannot be restored."
+                evidence = {"nodes": ", ".join(wanted), "in the newest usable point": ", ".join(covered) or "none"}
+                fix = case.format_playbook_command("citus_backup")
+                yield case.make_finding("CITUS_BACKUP_INCOMPLETE", node.host, text, evidence, fix)
 
 
 def _explain_lost_data(case: Diagnosis, problem: Problem) -> Cause | None:

@@ -56,6 +56,11 @@
         not __citus_node.is_present and citus_remove_data | default(false) | bool and __citus_node.coordinator in ansible_play_hosts
       tags: [citus, citus_remove]
 
+    - name: Back up the remaining nodes
+      ansible.builtin.include_tasks: {file: ../cover.yml, apply: {tags: [citus, citus_remove]}}
+      when: __citus_validated.needs_backup
+      tags: [citus, citus_remove]
+
     - name: Check the health of the cluster
       ansible.builtin.import_tasks: ../verify.yml
       vars:

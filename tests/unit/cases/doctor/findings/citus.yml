@@ -9,6 +9,33 @@ citus-user-undeclared:
     have:
       db1: {citus: {users: []}}
 
+citus-backup-incomplete:
+  fires:
+    have:
+      db1:
+        citus:
+          backup:
+            backups: &backups [{label: first, type: full, at: 1, timeline: 1, lsn: 0/1, bytes: 1}]
+            points:
+              - {name: before-removal, at: 2, cluster: db1, nodes: {'0': &own {stanza: db1, timeline: 1, lsn: 0/2}, '1': {stanza: db2, timeline: 1, lsn: 0/2}}}
+    findings: [db1 CITUS_BACKUP_INCOMPLETE]
+    finding:
+      fix: ansible-playbook -i inventories/staging cistern.core.citus_backup
+  quiet:
+    have:
+      db1: {citus: {backup: {backups: *backups, points: [{name: current, at: 2, cluster: db1, nodes: {'0': *own}}]}}}
+
+citus-backup-unreadable:
+  fires:
+    have:
+      db1: {citus: {backup: {error: timeout}}}
+    findings: [db1 CITUS_BACKUP_UNREADABLE]
+    finding:
+      evidence: [timeout]
+  quiet:
+    have:
+      db1: {citus: {backup: gone}}
+
 citus-data-missing:
   fires:
     have:
