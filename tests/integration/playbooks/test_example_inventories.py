@@ -152,3 +152,10 @@ def test_invalid_monitoring_variable_is_rejected_without_contacting_a_host(play)
     messages = extract_messages(done.stdout)
     assert Message("VAR_WRONG_TYPE", "monitoring_node_exporter_port") in messages and not done.contacted
     assert Message("INVENTORY_INVALID", 1) in messages
+
+
+def test_offline_validation_reports_the_errors_of_all_roles_together(play):
+    wrong = {"redis_prot": 1, "citus_prot": 1, "cache_warm_rat": 1, "monitoring_bnd": 1, "firewall_alow": 1}
+    done = play("staging", "playbooks/validate.yml", "-e", json.dumps(wrong))
+    assert [name for name in wrong if Message("VAR_UNKNOWN", name) not in extract_messages(done.stdout)] == []
+    assert done.returncode != 0 and "inventory is valid" not in done.stdout
