@@ -47,13 +47,15 @@ def _needs_unit_changes(name: str, requirements: Variables, observed: HostObserv
         return any(requirements["unit"] + "@" in path for path in observed.facts.programs)
     if name == "firewall_left":
         return facts.FIREWALL in observed.facts.programs
+    if name == "cache_files":  # Only the cache role compares the data files of cache warming.
+        return True
     drift = {
         "cache": observed.cache,
         "backup": observed.backup,
         "exporters": observed.exporters,
         "firewall": observed.firewall,
     }[name]
-    return bool(requirements.get("has_files") or (drift and drift.differs))
+    return bool(drift and drift.differs)
 
 
 class ActionModule(ReportingAction):

@@ -24,6 +24,7 @@ PROGRAMS = (
     CERTIFICATE_METRICS,
     "/etc/systemd/system/cistern-pgbouncer-*",
     *("/etc/systemd/system/cistern-cache-*", "/etc/cistern/cache-*", "/var/lib/cistern/cache-warm-data/*/*.jsonl"),
+    *("/etc/cistern/cistern-warm.password", "/etc/cistern/cistern-report.password"),
     *(
         "/etc/systemd/system/cistern-redis-backup-*",
         "/etc/cistern/redis-backup-*",

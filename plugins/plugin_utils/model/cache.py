@@ -30,7 +30,7 @@ from ..common.locking import LockHost, list_lock_hosts
 from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..redis import certificates
-from ..redis.settings import require_service_users
+from ..redis.settings import describe_service_user, require_service_users
 from ..redis.spec import OFF, Instance
 from .base import (
     Model,
@@ -182,8 +182,23 @@ class Services(Cache):
 
     def describe_units_to_install(self) -> UnitsSpec:
         """Like describe_systemd_units(), but refuse to install services whose Redis user does not exist yet."""
-        units = self.describe_systemd_units()
+        units = self._add_password_removals(self.describe_systemd_units())
         return units if self["ansible_check_mode"] else require_service_users(units, self.host)
+
+    def _add_password_removals(self, units: UnitsSpec) -> UnitsSpec:
+        """Return `units` with the removal of the Redis passwords that no cache on this machine uses."""
+        locate, check = self.inventory.get_ssh_address_and_port, self.check
+        # The families of an instance outside the play may be in the variables of another play.
+        known = {*check.instances, *self.inventory.source.current["groups"].get("redis", [])}
+        if locate(self.host) in map(locate, known - {*self["ansible_play_hosts_all"]}):
+            return units
+        local = [each for name, each in check.caches.items() if locate(self.host) in map(locate, check.members[name])]
+        is_used = {
+            WARM_USER: any(policy.warming for policy in local),
+            REPORT_USER: bool(local) and self.inventory.is_monitored,
+        }
+        paths = [describe_service_user(name, "").path for name in is_used if not is_used[name]]
+        return dataclasses.replace(units, files=[*units.files, *(build_file_spec(path, absent=True) for path in paths)])
 
     def _describe_warming_services(self, ca_may_be_missing: bool) -> tuple[list[FileTemplate], list[Unit]]:
         families, conf = self.automatically_warmed_families, f"/etc/cistern/cache-warm-{self.name}"
@@ -305,8 +320,9 @@ class Services(Cache):
         if not check or self.host not in check.instances:
             return {}
         # The Citus role may create the CA later in the same run, so a missing CA is only a difference here.
-        units = self.describe_systemd_units(ca_may_be_missing=True)
-        return {"cache": units, "needs_changes": {"cache": {"has_files": bool(self.policy.data_files)}}}
+        units = self._add_password_removals(self.describe_systemd_units(ca_may_be_missing=True))
+        data_files: dict[str, object] = {"cache_files": {}} if self.policy.data_files else {}
+        return {"cache": units, "needs_changes": {"cache": {}, **data_files}}
 
 
 def list_program_files() -> list[FileTemplate]:

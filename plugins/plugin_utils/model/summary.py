@@ -43,7 +43,10 @@ def _format_health(
     count = sum(problem.subject in subjects for problem in problems)
     states = [format_count(count, "warning")] if count else []
     states += [f"change failed on {', '.join(failed_hosts)}"] if failed_hosts else []
-    is_pending = any(any(each.needs_changes.values()) for each in observations)
+    # cache_files is true whether or not the files differ.
+    is_pending = any(
+        is_due for each in observations for part, is_due in each.needs_changes.items() if part != "cache_files"
+    )
     states += ["changes pending"] if is_pending and inventory.source.current["ansible_check_mode"] else []
     return ", ".join(states) or "healthy"
 

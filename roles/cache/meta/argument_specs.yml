@@ -16,7 +16,7 @@ argument_specs:
           - C(warm) configures cache warming. The source is C(sql), with optional C(parameters), or C(file). C(every) is an interval in
             systemd's syntax, shorter than the TTL. C(after) lists the triggers C(restart) and C(failover). C(existing) is C(keep) or C(replace).
           - B(On change:) live. Keys stay as they are. Deleting the last family removes the jobs, their credentials, their Redis users and
-            the metrics; the program and its system users remain.
+            the metrics; the program, its system users and its progress files remain.
         type: dict
         default: {}
       cache_ttls:
@@ -80,7 +80,8 @@ argument_specs:
           - Interval between the end of one metrics scan and the start of the next, as a systemd time span. The timer runs on every
             instance, but only one instance per shard is scanned.
           - Metrics are exported only if monitoring is enabled.
-          - B(On change:) live. A scan starts within 30 seconds.
+          - B(On change:) live. A scan starts within 30 seconds. For an interval of hours, raise the alert threshold
+            C(cache_scan_age_seconds) too.
         type: str
         default: 15min
       cache_metrics_rate:

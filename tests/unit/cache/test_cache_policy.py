@@ -227,7 +227,7 @@ def test_cache_warming_trusts_the_ca_from_the_citus_ca_certificate_variable():
 def test_missing_database_ca_file_fails_a_real_run_but_not_check_mode():
     """The Citus CA does not exist until site.yml has applied the Citus role once."""
     warm, ca = {**QUERY, "every": "1h"}, "/missing/ca.crt"
-    assert derive("observation", warm, ca=ca)["needs_changes"] == {"cache": {"has_files": False}}
+    assert derive("observation", warm, ca=ca)["needs_changes"] == {"cache": {}}
     assert derive("units", warm, ca=ca, ansible_check_mode=True)
     with pytest.raises(AnsibleError, match="missing/ca.crt"):
         derive("units", warm, ca=ca)
@@ -248,3 +248,27 @@ def test_cache_warming_and_invalidation_fail_if_a_cluster_slot_has_no_reachable_
     registers = {f"h{n}": {register: result} for n, result in enumerate(results)}
     variables = local_role.resolve_host_variables("cache", "h0", {host: {} for host in registers}, {}, registers)
     assert list(extract_codes(model.SPECS[part](variables))) == codes
+
+
+@pytest.mark.parametrize(
+    ("warms", "is_monitored", "removed"),
+    [((), True, ["warm", "report"]), ((None,), True, ["warm"]), ((QUERY,), False, ["report"]), ((QUERY,), True, [])],
+)
+def test_removes_the_passwords_of_unused_cache_users(warms, is_monitored, removed):
+    files = derive("units", *warms, groups={"monitoring": ["m"]}, cistern_monitoring=is_monitored)["files"]
+    paths = [file["path"] for file in files if file["path"].endswith(".password") and file["absent"]]
+    assert paths == [f"/etc/cistern/cistern-{name}.password" for name in removed]
+
+
+@pytest.mark.parametrize(("address", "is_removed"), [("192.0.2.1", False), ("192.0.2.2", True)])
+@pytest.mark.parametrize("playing", ["ab", "a"])
+def test_keeps_the_warming_password_for_another_cache_on_the_machine(address, is_removed, playing):
+    """The families of a host outside the play may be in the variables of another play."""
+    families = {"f": {"key": "f:{id}", "type": "string", "ttl": 60, "warm": FILE}} if "b" in playing else {}
+    other = {"ansible_host": address, "redis_deployment": "other", "redis_instance": "two", "cache_families": families}
+    hosts, groups = {"a": {"ansible_host": "192.0.2.1", "redis_deployment": "cache"}, "b": other}, {"redis": ["a", "b"]}
+    caches = spec.read_caches(local_role.resolve_host_variables("cache", "a", hosts, groups).inventory)
+    registers = {"a": {"__cache_check": records.dump(spec.build_check(caches, None))}}
+    play = {"ansible_play_hosts_all": list(playing)}
+    units = model.SPECS["units"](local_role.resolve_host_variables("cache", "a", hosts, groups, registers, **play))
+    assert any(file.path == "/etc/cistern/cistern-warm.password" for file in units.files) == is_removed

@@ -271,8 +271,10 @@ def test_ca_can_be_supplied_in_variables_instead_of_a_directory():
 
 @pytest.mark.parametrize(("differs", "status"), [(True, "changes pending"), (False, "healthy")])
 def test_run_summary_omits_health_in_check_mode_if_changes_are_pending(differs, status):
+    # The inspection does not compare the data files of cache warming.
+    needs = {"instance": differs, "cache_files": True}
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1"}}}
-    registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "needs_changes": {"instance": differs}}}}
+    registers = {"a": {"__redis_observed": {"facts": facts, "instance": {}, "needs_changes": needs}}}
     inventory = resolve_checked({"a": {}}, registers=registers, ansible_check_mode=True).inventory
     assert summary.format_run_summary(inventory, [])[0].endswith(status)
 
