@@ -72,6 +72,13 @@
           run_once: true
           when: __site_has.citus
 
+        - name: Fail if a host would refuse the changes to its firewall or monitoring services
+          ansible.builtin.fail:
+            msg: "{{ __site_refusals }}"
+          vars: {__site_refusals: "{{ lookup('cistern.core.spec', 'site.refusals') }}"}
+          run_once: true
+          when: __site_refusals != ''
+
         - name: Select the hosts that need changes
           ansible.builtin.set_fact:
             __site_hosts: "{{ lookup('cistern.core.spec', 'site.changing_hosts') }}"

@@ -18,9 +18,13 @@ class ActionModule(InventoryCheck):
     ROLE = "monitoring"
 
     def validate(self) -> list[Finding]:
-        if error := validation.check_monitoring_is_enabled(self.vars, boolean(self._task.args.get("removing", False))):
+        self._is_removing = boolean(self._task.args.get("removing", False))
+        if error := validation.check_monitoring_is_enabled(self.vars, self._is_removing):
             return [error]
         self._spec, self._playing = spec.read_spec(self.inventory), set(self.vars["ansible_play_hosts_all"])
+        if self._is_removing:
+            # The removal uses none of the settings, which may already have been deleted.
+            return validation.list_warnings(self._spec.hosts, self._playing)
         hosts = self._spec.hosts
         findings = [*validation.validate_monitoring_variables(hosts), *validation.list_warnings(hosts, self._playing)]
         if any(host.settings.external_addresses or host.settings.external_dir for host in hosts):
@@ -31,7 +35,7 @@ class ActionModule(InventoryCheck):
 
     def build_result(self) -> services.PrometheusCheck:
         check = services.build_check(self._spec, self._playing)
-        if not spec.read_settings(self.vars).external_dir:
+        if self._is_removing or not spec.read_settings(self.vars).external_dir:
             return check
         from ..plugin_utils.model.monitoring_files import find_changes
 

@@ -12,7 +12,7 @@ description:
 author: Cistern (@cistern)
 version_added: 1.0.0
 options:
-  removing: {description: Whether to accept an empty group C(monitoring)., type: bool, default: false}
+  removing: {description: Whether to require only C(cistern_monitoring)., type: bool, default: false}
 """
 EXAMPLES = r"""
 - name: Validate the monitoring variables

@@ -42,6 +42,18 @@ options:
     type: list
     elements: str
     default: []
+  removals:
+    description: Services to remove if Cistern has installed them.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      units: {description: Units to stop and disable., type: list, elements: str, required: true}
+      paths:
+        description: Path globs to remove, in order. Nothing is stopped or removed unless the last path exists.
+        type: list
+        elements: str
+        required: true
   keep_foreign:
     description: Path globs. An unlisted file that matches one and lacks Cistern's header is renamed instead of removed.
     type: list

@@ -222,6 +222,11 @@ def read_failures(*patterns: str) -> dict[str, str]:
     return {name: " | ".join(logs.extract_last_lines(read_journal_tail(name))) for name in names}
 
 
+def clear_failure(unit: str) -> None:
+    """Reset a unit's failed state, if it has one."""
+    _call_systemctl("reset-failed", unit)
+
+
 def run_systemctl(
     operation: str, *units: str, seconds: float | None = JOB_TIMEOUT_SECONDS, notifies: bool = False
 ) -> None:

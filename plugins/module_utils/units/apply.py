@@ -39,6 +39,7 @@ def converge(spec: UnitsSpec, check_mode: bool, begin_changes: Callable[[], None
     is_unmanaged = spec.only_if_exists and not fs.exists(spec.only_if_exists)
     if result.refused or is_unmanaged or (spec.requires_packages and missing):
         return result
+    spec = observe.resolve_removals(spec)
     state = observe.observe_units(spec)
     if check_mode or not plan_unit_changes(spec, state):
         return _apply(spec, state, result, check_mode, begin_changes)

@@ -21,8 +21,8 @@ class Drift:
     notes: list[str] = field(default_factory=list)
     # None if the inspection ended before the health check.
     health: list[Finding] | None = None
-    # Errors about the operator's own services, which Cistern changes only with a confirmation.
-    takeovers: list[str] = field(default_factory=list)
+    # The errors with which the change would be refused.
+    refusals: list[str] = field(default_factory=list)
     # The planned steps, without secrets. It may be empty although the component differs.
     differences: list[str] = field(default_factory=list)
 
@@ -54,24 +54,37 @@ def observe_host(request: HostRequest) -> HostObservation:
         backup=detect_unit_drift(request.backup),
         node_backup=detect_unit_drift(request.node_backup),
         pgbouncer=detect_unit_drift(request.pgbouncer),
-        exporters=detect_unit_drift(request.exporters),
-        firewall=detect_unit_drift(request.firewall),
+        exporters=detect_unit_drift(request.exporters, validates=True),
+        firewall=detect_unit_drift(request.firewall, validates=True),
         facts=facts.gather_host_facts(request.packages, request.files, request.claims),
     )
 
 
-def detect_unit_drift(spec: UnitsSpec | None) -> Drift | None:
-    """Compare units, their files and their users with `spec`. Conflicts and missing packages count as drift."""
+def detect_unit_drift(spec: UnitsSpec | None, validates: bool = False) -> Drift | None:
+    """Compare units, their files and their users with `spec`. Conflicts and missing packages count as drift.
+
+    With `validates`, also run the validation commands that a run would, if their programs are installed.
+    """
     if spec is None:
         return None
     # Import lazily: other hosts would compile these files for nothing.
-    from . import observe
+    from . import observe, validate
     from .plan import plan_unit_changes
 
-    if observe.find_claim_conflicts(spec) or packages.find_missing_packages(spec.packages):
-        return Drift(differs=True, takeovers=[*map(str, observe.find_takeovers(spec.claims))] if spec.claims else [])
+    conflicts = observe.find_claim_conflicts(spec)
+    if conflicts or packages.find_missing_packages(spec.packages):
+        # An earlier role of the same run may create the prerequisites.
+        refusals = [str(each) for each in conflicts if each.code != "HOST_PREREQUISITE_MISSING"]
+        refusals += validate.list_failures(spec.checks, spec.files) if validates else []
+        return Drift(differs=True, refusals=refusals)
     if spec.only_if_exists and not fs.exists(spec.only_if_exists):
         return Drift(differs=False)
+    spec = observe.resolve_removals(spec)
     steps = plan_unit_changes(spec, observe.observe_units(spec))
-    health = observe.find_failed_units(spec) + observe.find_exposed_exporters(spec)
-    return Drift(bool(steps), health=health, differences=describe_steps(steps))
+    checks = validate.select_validation_commands(spec, steps) if validates else []
+    return Drift(
+        differs=bool(steps),
+        health=observe.find_failed_units(spec) + observe.find_exposed_exporters(spec),
+        refusals=validate.list_failures(checks, spec.files),
+        differences=describe_steps(steps),
+    )

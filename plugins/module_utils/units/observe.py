@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import dataclasses
 import http.client
 import os
 import pwd
 import subprocess
 import urllib.request
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from ..host import exporters, files, fs, systemd
@@ -19,7 +20,10 @@ from ..host.files import BACKUP_SUFFIX, FileState
 from ..host.findings import Finding, Severity
 from ..host.safety import Risk
 from ..host.systemd import UnitState
+from . import retention
 from .spec import COMMAND_TIMEOUT_SECONDS, Unit, UnitsSpec
+
+UNITS = "/etc/systemd/system/"
 
 
 @dataclass(frozen=True)
@@ -39,6 +43,22 @@ class UnitsState:
     backup_paths: dict[str, str] = field(default_factory=dict)
 
 
+def resolve_removals(spec: UnitsSpec) -> UnitsSpec:
+    """Return `spec` with the units and paths of those of its `removals` that are installed."""
+    installed = [each for each in spec.removals if fs.exists(each.paths[-1])]
+    return dataclasses.replace(
+        spec,
+        units=[*spec.units, *(Unit(name, absent=True) for each in installed for name in each.units)],
+        remove_unlisted=[*spec.remove_unlisted, *(path for each in installed for path in each.paths)],
+        removals=[],
+    )
+
+
+def list_unit_names(paths: Iterable[str]) -> list[str]:
+    """Return the names of the unit files among `paths`. Elsewhere, a service user may have chosen a file's name."""
+    return [os.path.basename(path) for path in paths if path.startswith(UNITS)]
+
+
 def observe_units(spec: UnitsSpec) -> UnitsState:
     removable = [path for pattern in spec.remove_unlisted for path in fs.glob(pattern) if BACKUP_SUFFIX not in path]
     paths = [file.path for file in spec.files]
@@ -50,7 +70,7 @@ def observe_units(spec: UnitsSpec) -> UnitsState:
         path for path in removable if not is_ours or any(fs.matches_glob(path, each) for each in spec.keep_foreign)
     ]
     found = files.read_file_states(dict.fromkeys(paths + shared))
-    units = systemd.read_unit_states([unit.name for unit in spec.units] + [*map(os.path.basename, removable)])
+    units = systemd.read_unit_states([unit.name for unit in spec.units] + list_unit_names(removable))
     unmanaged = [] if is_ours else [path for path, file in found.items() if _is_custom_file(path, file)]
     unmanaged += [file.path for file in spec.files if files.replaces_foreign_file(file, found[file.path])]
     unlisted = sorted({*shared} - {file.path for file in spec.files})
@@ -70,8 +90,9 @@ def observe_units(spec: UnitsSpec) -> UnitsState:
 
 
 def find_claim_conflicts(spec: UnitsSpec) -> list[Finding]:
-    claims = spec.claims
-    return [*find_takeovers(claims), *find_conflicts(claims, observe_usage(claims))] if claims else []
+    if not (claims := spec.claims):
+        return []
+    return [*find_takeovers(claims), *retention.find_reductions(claims), *find_conflicts(claims, observe_usage(claims))]
 
 
 def find_takeovers(claims: Claims) -> Iterator[Finding]:

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 
 from ..host import files
 from ..host.steps import EnableUnit, ReloadSystemd, RemoveFile, WriteFile
-from .observe import UnitsState
+from .observe import UNITS, UnitsState, list_unit_names
 from .spec import Unit, UnitsSpec
 from .steps import (
     BackUpFile,
@@ -23,7 +23,7 @@ from .steps import (
     WaitUntilReady,
 )
 
-UNITS, USERS = "/etc/systemd/system/", "/etc/sysusers.d/"
+USERS = "/etc/sysusers.d/"
 MAX_LISTED_WRITES = 4
 # The directory of one of Cistern's background jobs, or of an application under /opt.
 _PROGRAM = re.compile(r"(/usr/local/lib/cistern/programs|/opt)/[^/]+")
@@ -52,7 +52,7 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
 
 def _select_units_to_stop(spec: UnitsSpec, state: UnitsState, obsolete: list[str]) -> list[str]:
     """Return the units to stop. Timers come first, so that they cannot start their services again."""
-    names = [os.path.basename(path) for path in obsolete] + [unit.name for unit in spec.units if unit.absent]
+    names = list_unit_names(obsolete) + [unit.name for unit in spec.units if unit.absent]
     timers = [name for name in names if name.endswith(".timer") and _is_active_or_enabled(state, name)]
     started = [name.removesuffix(".timer") + ".service" for name in timers]
     others = [name for name in names if name in started or _is_active_or_enabled(state, name)]

@@ -36,6 +36,14 @@ class Check:
 
 
 @dataclass(frozen=True)
+class Removal:
+    """Units to stop, and globs to delete in order. The units are Cistern's only while the last path exists."""
+
+    units: list[str]
+    paths: list[str]
+
+
+@dataclass(frozen=True)
 class UnitsSpec:
     """The options of the module systemd_units, which documents them."""
 
@@ -51,6 +59,7 @@ class UnitsSpec:
     checks_exporters: bool = False
     packages: list[str] = field(default_factory=list)
     claims: Annotated[Claims, OPAQUE] | None = None
+    removals: list[Removal] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -71,6 +71,8 @@ class StopUnit(UnitsStep):
 
     def apply(self, target: object) -> None:
         systemd.run_systemctl("disable", "--now", self.unit)
+        # systemd would list a failed or interrupted job as failed even after its unit file is removed.
+        systemd.clear_failure(self.unit)
 
 
 @dataclass(frozen=True)

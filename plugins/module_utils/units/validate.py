@@ -62,6 +62,15 @@ def validate_files_before_install(checks: Iterable[Check], wanted: Sequence[File
             _run_validation_command([word.replace(ROOT, root) for word in check.command], root)
 
 
+def list_failures(checks: Iterable[Check], wanted: Sequence[File]) -> list[str]:
+    """Return the error of the first validation command that fails, or []. Missing programs are skipped."""
+    try:
+        validate_files_before_install(checks, wanted, may_be_missing=True)
+    except Refused as error:
+        return [str(Finding.from_error("FILE_VALIDATION_FAILED", error))]
+    return []
+
+
 def _write_temporary_copy(path: str, content: str | None) -> None:
     fs.makedirs(os.path.dirname(path) if content is not None else path)
     if content is not None:

@@ -10,6 +10,8 @@ from dataclasses import dataclass
 from ...module_utils.host import records
 from ...module_utils.host.facts import FIREWALL
 from ...module_utils.host.findings import format_all
+from ...module_utils.host.quoting import escape_unprintable
+from ...module_utils.units.drift import Drift
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..common.hostvars import HostVariables
 from ..common.results import Register
@@ -31,6 +33,8 @@ class Conditions:
     is_needed: bool
     needs_inspection: bool
     has_rules: bool
+    # False if the role's own inspection found no drift.
+    may_differ: bool
     program: str = PROGRAM
 
 
@@ -50,21 +54,34 @@ class Firewall(Model):
 
     def compute_task_conditions(self) -> Conditions:
         programs = opt_in.find_installed_service_paths(self.inventory, self.host, OBSERVATIONS)
-        is_undecided = any(self.variables.get_optional_boolean(name) is None for name in opt_in.FEATURES)
+        is_undecided = self.variables.get_optional_boolean("cistern_firewall") is None
+        may_have_leftovers = programs is None and (is_undecided or not self.inventory.is_monitored)
         has_work = bool(self.ports) or programs is None or FIREWALL in programs
         return Conditions(
             is_needed=self.host in self.machines and has_work,
-            needs_inspection=programs is None and is_undecided,
+            needs_inspection=may_have_leftovers or self._checks_rules_first,
             has_rules=bool(self.ports),
+            may_differ=self._drift is None or self._drift.differs,
         )
 
-    def find_missing_opt_in_error(self) -> str:
-        """Return an error if Cistern's firewall or exporters are installed but not enabled or disabled, or "".
+    @property
+    def _checks_rules_first(self) -> bool:
+        """Whether this host checks its new rules before any machine loads them. site.yml has already done so."""
+        is_owner = bool(self.ports) and self.machines[self.host].is_owner
+        return is_owner and "__cistern_in_site" not in self.variables and not self["ansible_check_mode"]
 
-        The firewall's setting is cistern_firewall, and the exporters' setting is cistern_monitoring.
-        """
+    @property
+    def _drift(self) -> Drift | None:
+        return self.results.get(Register.FIREWALL_OBSERVED, Drift, self.host, "firewall")
+
+    def build_inspection_options(self) -> dict[str, object]:
+        """Return the role's own request for the action observe."""
+        return {"firewall": self.describe_systemd_units()} if self._checks_rules_first else {}
+
+    def format_refusal(self) -> str:
+        """Return the errors about undeclared services and about the new rules, or ""."""
         errors = opt_in.find_services_installed_without_opt_in(self.inventory, [self.host], OBSERVATIONS)
-        return "\n".join(format_all(errors))
+        return "\n".join(format_all([*errors, *map(escape_unprintable, self._drift.refusals if self._drift else [])]))
 
     def elect_host_to_apply_rules(self) -> Election:
         """Choose which inventory host applies the firewall rules when several hosts share a machine.
@@ -128,7 +145,8 @@ def is_firewall_variable_set(variables: HostVariables) -> bool:
 SPECS: dict[str, Callable[[HostVariables], object]] = {
     "is_enabled": is_firewall_variable_set,
     "state": lambda variables: Firewall(variables).compute_task_conditions(),
-    "refusal": lambda variables: Firewall(variables).find_missing_opt_in_error(),
+    "refusal": lambda variables: Firewall(variables).format_refusal(),
+    "inspection": lambda variables: Firewall(variables).build_inspection_options(),
     "election": lambda variables: Firewall(variables).elect_host_to_apply_rules(),
     "units": lambda variables: Firewall(variables).describe_systemd_units(),
     "observation": _build_host_inspection_options,

@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from pathlib import Path
 
 from ...module_utils.host import records
-from ...module_utils.host.claims.spec import Claims, Takeover
+from ...module_utils.host.claims.spec import Claims, RetentionLimit, Takeover
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_count
 from ...module_utils.units.apply import UnitsResult
-from ...module_utils.units.spec import Check, Unit, UnitsSpec
+from ...module_utils.units.spec import Check, Removal, Unit, UnitsSpec
 from ..citus.spec import read_node
 from ..common import role_files
 from ..common.certificates import read_signing_ca, read_trusted_cas
@@ -132,42 +132,35 @@ def _bracket_ipv6(address: str) -> str:
     return f"[{address}]" if ":" in address else address
 
 
-def _build_unit_removal_options(units: Iterable[str], *paths: str) -> UnitsSpec:
-    """Return the systemd_units module's options for removing `units` and then deleting `paths` in order.
-
-    The module removes nothing unless the last entry of `paths` exists, because only the monitoring role creates that
-    file.
-    """
-    absent = [Unit(name, absent=True) for name in units]
-    return UnitsSpec(files=[], units=absent, remove_unlisted=list(paths), keep_foreign=SHARED, only_if_exists=paths[-1])
+def describe_removal(removal: Removal) -> UnitsSpec:
+    """Return the systemd_units module's options for removing one component."""
+    return UnitsSpec(files=[], keep_foreign=SHARED, removals=[removal])
 
 
-REDIS_EXPORTER_REMOVAL = _build_unit_removal_options(
-    [REDIS_EXPORTER], REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)
+REDIS_EXPORTER_REMOVAL = Removal(
+    [REDIS_EXPORTER], [REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)]
 )
-CERTIFICATE_METRICS_REMOVAL = _build_unit_removal_options(
+POSTGRES_EXPORTER_REMOVAL = Removal([POSTGRES_EXPORTER], [CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)])
+CERTIFICATE_METRICS_REMOVAL = Removal(
     ["cistern-certificates.timer"],
-    "/var/lib/prometheus/node-exporter/cistern-certificates.prom",
-    *list_installed_python_module_globs(PROGRAM_DIRECTORY),
-    SYSUSERS,
-    *(f"{CERTIFICATES}.service", f"{CERTIFICATES}.timer"),
+    [
+        "/var/lib/prometheus/node-exporter/cistern-certificates.prom",
+        *list_installed_python_module_globs(PROGRAM_DIRECTORY),
+        SYSUSERS,
+        f"{CERTIFICATES}.service",
+        f"{CERTIFICATES}.timer",
+    ],
 )
-NODE_EXPORTER_REMOVAL = _build_unit_removal_options([NODE_EXPORTER], _format_drop_in_path(NODE_EXPORTER))
+PROMETHEUS_REMOVAL = Removal(
+    [PROMETHEUS, ALERTMANAGER],
+    [*SWEEP, CITUS_CA, ALERTMANAGER_CONFIG, PROMETHEUS_CONFIG, *map(_format_drop_in_path, (ALERTMANAGER, PROMETHEUS))],
+)
+NODE_EXPORTER_REMOVAL = Removal([NODE_EXPORTER], [_format_drop_in_path(NODE_EXPORTER)])
 REMOVALS = [
     REDIS_EXPORTER_REMOVAL,
-    _build_unit_removal_options([POSTGRES_EXPORTER], CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)),
+    POSTGRES_EXPORTER_REMOVAL,
     CERTIFICATE_METRICS_REMOVAL,
-    _build_unit_removal_options(
-        [PROMETHEUS, ALERTMANAGER],
-        *(
-            *SWEEP,
-            CITUS_CA,
-            ALERTMANAGER_CONFIG,
-            PROMETHEUS_CONFIG,
-            _format_drop_in_path(ALERTMANAGER),
-            _format_drop_in_path(PROMETHEUS),
-        ),
-    ),
+    PROMETHEUS_REMOVAL,
     NODE_EXPORTER_REMOVAL,
 ]
 
@@ -192,31 +185,32 @@ class Monitoring(Model):
         return self.check.machines[self.host]
 
     def describe_systemd_units(self) -> UnitsSpec:
-        """Return the systemd_units options that install this machine's exporters, Prometheus and Alertmanager."""
+        """Return the systemd_units options that install this machine's monitoring services and remove unneeded ones."""
         machine = self.machine
         has_server = bool(machine.redis or machine.postgresql)
         components = (
-            (self._describe_node_exporter, read_settings(self.variables).manage_node_exporter),
-            (self._describe_certificate_metrics_service, has_server),
-            (self._describe_redis_exporter, machine.redis),
-            (self._describe_postgres_exporter, machine.postgresql),
-            (self._describe_prometheus, machine.runs_prometheus),
+            (self._describe_node_exporter, NODE_EXPORTER_REMOVAL, read_settings(self.variables).manage_node_exporter),
+            (self._describe_certificate_metrics_service, CERTIFICATE_METRICS_REMOVAL, has_server),
+            (self._describe_redis_exporter, REDIS_EXPORTER_REMOVAL, machine.redis),
+            (self._describe_postgres_exporter, POSTGRES_EXPORTER_REMOVAL, machine.postgresql),
+            (self._describe_prometheus, PROMETHEUS_REMOVAL, machine.runs_prometheus),
         )
-        present = [component() for component, wanted in components if wanted]
+        present = [component() for component, _removal, wanted in components if wanted]
         return UnitsSpec(
             files=[file for files, _units in present for file in files],
             users=["cistern-exporter"] if has_server else [],
             units=[unit for _files, units in present for unit in units],
             remove_unlisted=SWEEP if machine.runs_prometheus else [],
             keep_foreign=SHARED,
-            checks=CHECKS,
+            removals=[removal for _component, removal, wanted in components if not wanted],
+            checks=CHECKS if machine.runs_prometheus else [],
             checks_exporters=not self.variables.get_optional_boolean("cistern_firewall"),
             ownership_marker=_format_drop_in_path(PROMETHEUS) if machine.runs_prometheus else None,
         )
 
     def describe_guarded_units(self) -> UnitsSpec:
         """Like describe_systemd_units(), but nothing is changed while a package is missing or a port is in use."""
-        claims = dataclasses.replace(self.check.claims[self.host], takeovers=self._list_takeovers())
+        claims = self._describe_claims()
         # In check mode, the Redis role has not created the exporter's password file.
         if self["ansible_check_mode"]:
             claims = dataclasses.replace(claims, prerequisites=[])
@@ -224,14 +218,26 @@ class Monitoring(Model):
         return dataclasses.replace(units, packages=self.list_packages(), requires_packages=True, claims=claims)
 
     def describe_takeover_check(self) -> UnitsSpec:
-        """Return systemd_units options that change nothing, and only report the operator's own services."""
-        return UnitsSpec(files=[], claims=Claims(host=self.host, takeovers=self._list_takeovers()))
+        """Return systemd_units options that change nothing, and only report conflicts and unconfirmed risks."""
+        return UnitsSpec(files=[], claims=dataclasses.replace(self._describe_claims(), prerequisites=[]))
 
-    def _list_takeovers(self) -> list[Takeover]:
+    def _describe_claims(self) -> Claims:
+        """Return the machine's claims, with the risks that cistern_confirm does not accept."""
+        claims, settings = self.check.claims[self.host], read_settings(self.variables)
         if self.host in (str(name).strip() for name in self.confirmations):
-            return []
-        is_external = bool(read_settings(self.variables).external_addresses)
-        return [_describe_takeover(unit, is_external) for unit in self.check.claims[self.host].managed_units]
+            return claims
+        drop_in = _format_drop_in_path(PROMETHEUS)
+        retention = [
+            RetentionLimit("monitoring_retention", settings.retention, "--storage.tsdb.retention.time", drop_in),
+            RetentionLimit(
+                "monitoring_retention_size", settings.retention_size, "--storage.tsdb.retention.size", drop_in
+            ),
+        ]
+        return dataclasses.replace(
+            claims,
+            takeovers=[_describe_takeover(unit, bool(settings.external_addresses)) for unit in claims.managed_units],
+            retention=retention if self.machine.runs_prometheus else [],
+        )
 
     def list_packages(self) -> list[str]:
         machine = self.machine
@@ -259,7 +265,8 @@ class Monitoring(Model):
     def build_uninstall_options(self) -> list[UnitsSpec]:
         """Return the units and files to remove for each monitoring component, or [] if this host is not a target."""
         target = self["cistern_target"]
-        return REMOVALS if target == self.host or (target == "all" and self.is_owner) else []
+        is_target = target == self.host or (target == "all" and self.is_owner)
+        return [*map(describe_removal, REMOVALS)] if is_target else []
 
     def _describe_exporter(
         self, unit: str, endpoint: str, other_files: Sequence[str] = (), other_addresses: Sequence[str] = ()

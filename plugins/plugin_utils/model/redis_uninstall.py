@@ -78,12 +78,14 @@ class Uninstall(RedisHost):
         """Return the monitoring services that this machine no longer needs."""
         if not self.is_monitored or self.has_remaining_redis:
             return []
-        unused = [Component("Redis exporter", monitoring.REDIS_EXPORTER_REMOVAL)]
+        unused = [Component("Redis exporter", monitoring.describe_removal(monitoring.REDIS_EXPORTER_REMOVAL))]
         if self.select_hosts_on_machine(self.groups["citus"]):
             return unused
-        unused.append(Component("certificate metrics", monitoring.CERTIFICATE_METRICS_REMOVAL))
+        unused.append(
+            Component("certificate metrics", monitoring.describe_removal(monitoring.CERTIFICATE_METRICS_REMOVAL))
+        )
         if not self.select_hosts_on_machine(self.groups["monitoring"]):
-            unused.append(Component("node exporter", monitoring.NODE_EXPORTER_REMOVAL))
+            unused.append(Component("node exporter", monitoring.describe_removal(monitoring.NODE_EXPORTER_REMOVAL)))
         return unused
 
     def _describe_file_removal(self, members: list[str]) -> UnitsSpec:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ansible.errors import AnsibleError
-
+from ...module_utils.host.quoting import escape_unprintable
 from ...module_utils.units.drift import Drift
 from ..common.affected_hosts import select_affected_hosts
+from ..common.check import are_tasks_selected
 from ..common.hostvars import HostVariables, Inventory
 from ..common.results import Register
 from ..monitoring.services import PrometheusCheck
@@ -23,6 +23,7 @@ class Verdict:
 
     needs_changes: dict[str, bool]
     exporters: Drift | None = None
+    firewall: Drift | None = None
 
 
 def list_hosts_by_role(inventory: Inventory) -> dict[str, list[str]]:
@@ -45,20 +46,28 @@ def build_inspection_options_by_role(variables: HostVariables) -> list[object]:
     return [model.SPECS["observation"](variables) for role, model in MODELS.items() if variables.name in hosts[role]]
 
 
+def format_refusals(variables: HostVariables) -> str:
+    """Return the errors with which hosts would refuse the changes to their firewall or monitoring services, or ""."""
+    errors = [
+        f"{escape_unprintable(text)} [{host}]"
+        for host, verdict in variables.inventory.results.collect(Register.OBSERVED, Verdict).items()
+        for tag, drift in (("firewall", verdict.firewall), ("monitoring", verdict.exporters))
+        if drift and drift.refusals and are_tasks_selected(variables, [tag])
+        for text in drift.refusals
+    ]
+    return "\n".join(["No host was touched.", *errors]) if errors else ""
+
+
 def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str]]:
     """Return {Ansible role: hosts} for the roles that may have changes to make.
 
     If a host needs changes, the other hosts of its machine, Redis deployment and Citus cluster are included. A host
     that could not be inspected is assumed to need changes.
-
-    Raises AnsibleError if the run would take over a monitoring service without a confirmation.
     """
     inventory = variables.inventory
     results, managed = inventory.results, list_hosts_by_role(inventory)
     tried = [host for host in variables["ansible_play_hosts_all"] if results.get_status(Register.OBSERVED, host)]
     verdicts = results.collect(Register.OBSERVED, Verdict)
-    if refused := [text for each in verdicts.values() if each.exporters for text in each.exporters.takeovers]:
-        raise AnsibleError("\n".join(["No host was touched.", *refused]))
     needs = {host: each.needs_changes for host, each in verdicts.items()}
     shared: dict[str, set[object]] = {host: {inventory.get_ssh_address_and_port(host)} for host in tried}
     members = (results.get(Register.REDIS_CHECK, CheckResult) or CheckResult()).members
@@ -81,4 +90,8 @@ def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str
     return {role: hosts for role, hosts in selected.items() if hosts}
 
 
-SPECS = {"observations": build_inspection_options_by_role, "changing_hosts": select_hosts_needing_changes}
+SPECS = {
+    "observations": build_inspection_options_by_role,
+    "refusals": format_refusals,
+    "changing_hosts": select_hosts_needing_changes,
+}

@@ -146,7 +146,7 @@ class Verification(Model):
                 yield Component(name, ["it is installed, but the inventory does not declare it"])
 
     def _compare_drift(self, name: str, drift: Drift) -> Component:
-        return self._build_component(name, drift.differs, [*drift.differences, *drift.takeovers], [], drift.health)
+        return self._build_component(name, drift.differs, [*drift.differences, *drift.refusals], [], drift.health)
 
 
 def _describe_instance(model: RedisInstance) -> Server:

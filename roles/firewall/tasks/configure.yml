@@ -1,11 +1,12 @@
 ---
-- name: Check whether Cistern's firewall or Prometheus exporters are already installed
+- name: Inspect the installed firewall and exporters, and check the new rules
   cistern.core.observe:
+    requests: ["{{ lookup('cistern.core.spec', 'firewall.inspection') }}"]
   register: __firewall_observed
   check_mode: false
   when: __firewall_state.needs_inspection
 
-- name: Fail if the firewall or exporters are installed but cistern_firewall or cistern_monitoring is unset
+- name: Fail if the new rules would block a client, or if installed services are no longer declared
   ansible.builtin.fail:
     msg: "{{ __firewall_refusal }}"
   when: __firewall_refusal != ''
@@ -20,7 +21,7 @@
     service: "{{ __firewall_units }}"
   register: __firewall_applied
   when:
-    - __firewall_state.is_needed
+    - __firewall_state.is_needed and __firewall_state.may_differ
     - __firewall_election.is_winner
 
 - name: Install nftables if it is missing, and confirm the new rules

@@ -13,7 +13,7 @@
         __monitoring_has_firewall: "{{ lookup('cistern.core.spec', 'firewall.is_enabled') }}"
       run_once: true
 
-    - name: Check for existing monitoring services before filtering their ports
+    - name: Check for conflicts with existing services before filtering the exporters' ports
       cistern.core.systemd_units:
         service: "{{ lookup('cistern.core.spec', 'monitoring.takeovers') }}"
         fail_if_refused: true

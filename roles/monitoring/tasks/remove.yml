@@ -26,5 +26,5 @@
   loop: "{{ lookup('cistern.core.spec', 'monitoring.removals') }}"
   loop_control:
     loop_var: __monitoring_removal
-    label: "{{ __monitoring_removal.units | map(attribute='name') | join(', ') }}"
+    label: "{{ __monitoring_removal.removals[0].units | join(', ') }}"
   tags: [monitoring]

@@ -29,3 +29,12 @@ def test_monitoring_playbooks_fail_unless_cistern_monitoring_is_set(tmp_path, pl
     run = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     error = Message("MONITORING_NOT_ENABLED", "cistern_monitoring", "watch1")
     assert run.returncode == 2 and error in extract_messages(run.stdout + run.stderr)
+
+
+def test_monitoring_remove_works_after_the_monitoring_variables_were_deleted(tmp_path):
+    inventory = tmp_path / "hosts.yml"
+    inventory.write_text("redis: {hosts: {redis1.invalid: {cistern_monitoring: false}}}\n")
+    command = [Path(sys.executable).with_name("ansible-playbook"), "playbooks/monitoring_remove.yml", "-i", inventory]
+    options = ["-e", "cistern_target=all", "-e", "cistern_monitoring=true", "-e", "ansible_ssh_executable=false"]
+    run = subprocess.run([*command, *options, "--check"], cwd=ROOT, capture_output=True, text=True)
+    assert "Stop the services" in run.stdout, run.stdout

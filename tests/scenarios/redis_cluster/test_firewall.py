@@ -86,10 +86,9 @@ def test_firewall_change_that_would_block_a_connected_client_requires_confirmati
     assert client.ping()
     run = playbook.run({"firewall_allow": []}, name="firewall", fails=True)
     assert Message("FIREWALL_WOULD_BLOCK_CLIENT", "10.213.15.1", node.port) in run.messages
-    assert run.steps("feed1") == []
+    assert run.changed == 0
     assert node.direct().ping()
     run = playbook.run({"firewall_allow": [], "firewall_on_blocked_clients": "drop"}, name="firewall")
-    # The failed run did not confirm the rules of the other two machines, so they change as well.
     assert run.changed == 3 and client.ping()
     with pytest.raises(redis.ConnectionError):
         node.direct().ping()

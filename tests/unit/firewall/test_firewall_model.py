@@ -66,3 +66,14 @@ def test_only_one_inventory_host_applies_the_firewall_on_a_shared_machine(runnin
 def test_firewall_role_detects_which_other_role_included_it(parent, expected):
     task_vars = {"role_path": str(role_files.ROLES / "firewall"), "ansible_parent_role_paths": [str(parent)]}
     assert hostvars._find_calling_role(task_vars) == expected
+
+
+REFUSING = {"differs": True, "refusals": ["[FIREWALL_WOULD_BLOCK_CLIENT] 192.0.2.9"]}
+
+
+@pytest.mark.parametrize(("drift", "may_differ"), [(REFUSING, True), ({"differs": False}, False), (None, True)])
+def test_new_rules_are_checked_on_all_machines_before_any_loads_them(drift, may_differ):
+    variables = resolve_host("a", a={"__firewall_observed": {"facts": {}, "firewall": drift}})
+    state = SPECS["state"](variables)
+    assert state.needs_inspection and state.may_differ == may_differ
+    assert ("FIREWALL_WOULD_BLOCK_CLIENT" in SPECS["refusal"](variables)) == (drift == REFUSING)

@@ -9,7 +9,9 @@ from messages import Message
 
 INSTALLED = {"facts": {"programs": [facts.FIREWALL, facts.EXPORTERS]}}
 FIREWALL = Message("FIREWALL_OPT_IN_MISSING", "cistern_firewall", "true", "false", "[a]")
-MONITORING = Message("MONITORING_OPT_IN_MISSING", "cistern_monitoring", "true", "false", "[a]")
+MONITORING = Message("MONITORING_OPT_IN_MISSING", "cistern_monitoring", "true", "cistern.core.monitoring_remove", "[a]")
+LEFT = Message("MONITORING_STILL_INSTALLED", "cistern_monitoring", "cistern.core.monitoring_remove", "[a]")
+EXTERNAL = {"cistern_monitoring": True, "monitoring_external_addresses": ["192.0.2.9"]}
 
 
 def find_refusals(result, variables, **others):
@@ -32,9 +34,12 @@ def test_monitoring_group_is_ignored_unless_cistern_monitoring_is_set(value, mem
     ("result", "variables", "errors"),
     [
         (INSTALLED, {}, [FIREWALL, MONITORING]),
-        (INSTALLED, {"firewall_enabled": True, "cistern_monitoring": True}, [FIREWALL]),
+        (INSTALLED, {"firewall_enabled": True, **EXTERNAL}, [FIREWALL]),
         (INSTALLED, {"cistern_firewall": True}, [MONITORING]),
-        (INSTALLED, {"cistern_firewall": False, "cistern_monitoring": "false"}, []),
+        (INSTALLED, {"cistern_firewall": False, "cistern_monitoring": "false"}, [LEFT]),
+        # The inventory no longer has a Prometheus.
+        (INSTALLED, {"cistern_firewall": False, "cistern_monitoring": True}, [LEFT]),
+        ({"facts": {"programs": []}}, {"cistern_monitoring": False}, []),
         ({"facts": {"programs": []}}, {}, []),
         ({"facts": {"programs": [facts.CERTIFICATE_METRICS]}}, {}, [MONITORING]),
         ({"unreachable": True}, {}, []),
@@ -47,4 +52,4 @@ def test_installed_firewall_or_exporters_must_be_explicitly_enabled_or_disabled(
 @pytest.mark.parametrize(("address", "errors"), [("192.0.2.1", []), ("192.0.2.2", [FIREWALL])])
 def test_enabling_the_firewall_on_one_inventory_host_covers_its_whole_machine(address, errors):
     other = {"ansible_host": address, "cistern_firewall": True}
-    assert find_refusals(INSTALLED, {"cistern_monitoring": False}, b=other) == errors
+    assert find_refusals(INSTALLED, EXTERNAL, b=other) == errors

@@ -64,6 +64,7 @@ class Site:
             found += [file.path for file in service.files if file.absent]
             found += [unit.name for unit in service.units if unit.absent]
             found += service.remove_unlisted
+            found += [name for each in service.removals for name in (*each.units, *each.paths)]
         return found
 
 

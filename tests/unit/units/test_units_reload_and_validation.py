@@ -1,5 +1,7 @@
 """Reloading units, and validating new files before they replace the current ones."""
 
+import subprocess
+
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import interruption, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -10,9 +12,10 @@ from ansible_collections.cistern.core.plugins.module_utils.units import apply, v
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes
 from ansible_collections.cistern.core.plugins.module_utils.units.spec import Check, Unit, UnitsSpec
-from ansible_collections.cistern.core.plugins.module_utils.units.steps import RestartUnit, StartUnit
+from ansible_collections.cistern.core.plugins.module_utils.units.steps import RestartUnit, StartUnit, StopUnit
 from messages import Message, raises
 
+SUCCESS = subprocess.CompletedProcess([], 0)
 OWNER = ("root", "root", "0644")
 RULES, DROP_IN = "/etc/p/rules", "/etc/systemd/system/p.service.d/c.conf"
 UNIT = {"name": "p.service", "files": [DROP_IN], "reloads": [RULES, f"{RULES}/a.yml"]}
@@ -111,3 +114,15 @@ def test_ended_run_begins_no_changes_and_no_further_restart(monkeypatch, complet
     with pytest.raises(interruption.RunEnded):
         apply._apply(UnitsSpec([]), None, apply.UnitsResult(), False, lambda: None)
     assert len(calls) == completed
+
+
+def test_name_of_a_removed_data_file_does_not_stop_a_unit():
+    """A service user may choose the name."""
+    assert steps(removable=["/var/lib/cistern/cache-warm/redis/p.service"]) == [Message("FILE_REMOVE")]
+
+
+def test_stopped_unit_is_not_left_in_the_failed_state(monkeypatch):
+    calls = []
+    monkeypatch.setattr(systemd, "_call_systemctl", lambda *words, **_options: calls.append(words) or SUCCESS)
+    StopUnit("a.service").apply(None)
+    assert calls[-1] == ("reset-failed", "a.service")

@@ -66,6 +66,16 @@ class Takeover:
 
 
 @dataclass(frozen=True)
+class RetentionLimit:
+    """The desired value of an option of Prometheus. Lowering the value in `drop_in` deletes metrics."""
+
+    variable: str
+    value: str
+    option: str
+    drop_in: str
+
+
+@dataclass(frozen=True)
 class Claims:
     # The machine's name in messages.
     host: str
@@ -82,3 +92,4 @@ class Claims:
     names: list[str] = field(default_factory=list)
     prerequisites: list[Prerequisite] = field(default_factory=list)
     takeovers: list[Takeover] = field(default_factory=list)
+    retention: list[RetentionLimit] = field(default_factory=list)
