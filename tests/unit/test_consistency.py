@@ -70,7 +70,7 @@ def test_role_defaults_match_the_argument_spec(role):
     assert set(defaults) == {name for name, option in main.items() if not option.get("required")} - {*OPT_INS}
     for name, value in defaults.items():
         # A numeric option cannot describe a computed default in `default`, so it uses the description.
-        documented = main[name].get("default", main[name]["description"])
+        documented = main[name].get("default", str(main[name]["description"]))
         if isinstance(value, str) and re.search(r"{{ (?!'/'|'-')", value):
             assert any(re.search(rf"\b{words}\b", documented) for words in expected_words(value)), name
             continue
