@@ -87,6 +87,7 @@ bench: setup-test       ## Measure speed and scaling against their limits
 	@python bench/warm.py
 	@python bench/proxy.py
 	@python bench/scale.py
+	@python bench/targets.py
 	@python bench/run.py
 
 docs: setup             ## Regenerate docs/reference, the changelog and the dashboards

@@ -25,8 +25,8 @@
       run_once: true
 
 - name: Configure the application
-  # The rotation playbooks import this one even if the inventory has no group app.
-  hosts: "{{ 'app' if 'app' in groups else 'all:!all' }}"
+  # The rotation playbooks import this one even if the inventory has no group app. redis_rotate.yml passes the hosts of its target.
+  hosts: "{{ __cistern_hosts.applications | default('app' if 'app' in groups else 'all:!all') }}"
   become: true
   gather_facts: false
   # A validation error stops all hosts.

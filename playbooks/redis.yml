@@ -11,8 +11,8 @@
   vars: {__cistern_groups: [redis]}
 
 - name: Provision Redis
-  # A regular expression, because redis_sentinel is optional.
-  hosts: ~^(redis|redis_sentinel)$
+  # A regular expression, because redis_sentinel is optional. redis_rotate.yml passes the hosts of its target.
+  hosts: "{{ __cistern_hosts.servers | default('~^(redis|redis_sentinel)$') }}"
   become: true
   gather_facts: false
   vars: {__cistern_updates_proxies: true}

@@ -11,9 +11,12 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
+- name: Leave out the other deployments
+  ansible.builtin.import_playbook: plays/select_target.yml
+
 - name: Promote a Redis deployment
   # A regular expression, because redis_sentinel is optional.
-  hosts: ~^(redis|redis_sentinel)$
+  hosts: "{{ hostvars.localhost.__cistern_target_hosts.servers | default('~^(redis|redis_sentinel)$') }}"
   become: true
   gather_facts: false
   tasks:

@@ -14,9 +14,13 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
+- name: Leave out the other deployments
+  ansible.builtin.import_playbook: plays/select_target.yml
+  vars: {__cistern_operation: redis_remove}
+
 - name: Remove Redis instances
   # Prometheus, and Citus nodes on the same machines, take part if a whole deployment is removed.
-  hosts: ~^(redis|redis_sentinel|citus|monitoring)$
+  hosts: "{{ hostvars.localhost.__cistern_target_hosts.machines | default('~^(redis|redis_sentinel|citus|monitoring)$') }}"
   become: true
   gather_facts: false
   tasks:
@@ -28,6 +32,8 @@
 
 - name: Update the Redis proxies
   ansible.builtin.import_playbook: plays/update_proxies.yml
-  vars: {__redis_proxy_removed: "{{ cistern_target }}"}
+  vars:
+    __redis_proxy_removed: "{{ cistern_target }}"
+    __cistern_hosts: "{{ hostvars.localhost.__cistern_target_hosts | default({}) }}"
   when: groups.redis | map('extract', hostvars) | selectattr('__redis_removal_is_complete', 'defined') | list != []
   tags: [redis_remove]

@@ -12,8 +12,11 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
+- name: Leave out the other deployments
+  ansible.builtin.import_playbook: plays/select_target.yml
+
 - name: Test a Redis restore
-  hosts: redis
+  hosts: "{{ hostvars.localhost.__cistern_target_hosts.instances | default('redis') }}"
   become: true
   gather_facts: false
   tasks:

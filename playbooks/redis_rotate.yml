@@ -3,6 +3,7 @@
 # revokes the old passwords when no client uses them.
 #
 #   ansible-playbook -i inventories/<environment> cistern.core.redis_rotate -e cistern_target=<deployment>
+#   ... -e cistern_target=<deployment>,<deployment>   rotates several deployments together
 #
 # Set the new redis_password, redis_sentinel_password or redis_users passwords first.
 # If the run is interrupted, rerun it to resume. Page: docs/redis/rotate.md.
@@ -11,6 +12,9 @@
 - name: Check the inventory groups
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
+
+- name: Leave out the other deployments
+  ansible.builtin.import_playbook: plays/select_target.yml
 
 - name: Check that the run includes all hosts affected by the password rotation
   hosts: all
@@ -22,7 +26,7 @@
       tags: [always]
 
 - name: Add the new Redis passwords
-  hosts: ~^(redis|redis_sentinel)$
+  hosts: "{{ hostvars.localhost.__cistern_target_hosts.servers | default('~^(redis|redis_sentinel)$') }}"
   become: true
   gather_facts: false
   # A server without the new passwords would reject the updated clients.
@@ -38,16 +42,20 @@
 
 - name: Update the Redis proxies
   ansible.builtin.import_playbook: plays/update_proxies.yml
-  vars: {__redis_proxy_is_required: true}
+  vars:
+    __redis_proxy_is_required: true
+    __cistern_hosts: "{{ hostvars.localhost.__cistern_target_hosts | default({}) }}"
   tags: [redis_rotate]
 
 - name: Write the new credentials to the applications' .env files
   ansible.builtin.import_playbook: app_env.yml
-  vars: {__cistern_operation: redis_rotate}
+  vars:
+    __cistern_operation: redis_rotate
+    __cistern_hosts: "{{ hostvars.localhost.__cistern_target_hosts | default({}) }}"
   when: groups.app | default([]) != []
 
 - name: Wait for the Redis clients to use the new password
-  hosts: redis
+  hosts: "{{ hostvars.localhost.__cistern_target_hosts.instances | default('redis') }}"
   become: true
   gather_facts: false
   # Revoke the old passwords on all servers or on none.
@@ -62,4 +70,6 @@
 
 - name: Revoke the old Redis passwords
   ansible.builtin.import_playbook: redis.yml
-  vars: {__cistern_operation: redis_rotate}
+  vars:
+    __cistern_operation: redis_rotate
+    __cistern_hosts: "{{ hostvars.localhost.__cistern_target_hosts | default({}) }}"

@@ -14,9 +14,12 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis]}
 
+- name: Leave out the other deployments
+  ansible.builtin.import_playbook: plays/select_target.yml
+
 - name: Perform a planned Redis switchover
   # The Sentinels' hosts are included so that the run reports those that are down.
-  hosts: ~^(redis|redis_sentinel)$
+  hosts: "{{ hostvars.localhost.__cistern_target_hosts.servers | default('~^(redis|redis_sentinel)$') }}"
   # Only root can read the client certificate's key.
   become: true
   gather_facts: false

@@ -1,8 +1,9 @@
 ---
 # Part of the playbooks that change the members, ports or passwords of a deployment. Contacts only the hosts that have a proxy.
+# An operation passes the hosts of its target in __cistern_hosts.
 
 - name: Update the Redis proxies
-  hosts: "{{ 'app' if 'app' in groups and 'redis' in groups else 'all:!all' }}"
+  hosts: "{{ __cistern_hosts.proxies | default('app' if 'app' in groups and 'redis' in groups else 'all:!all') }}"
   become: true
   gather_facts: false
   # A password rotation must not revoke a password that a proxy still uses.

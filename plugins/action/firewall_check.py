@@ -9,6 +9,7 @@ from ..plugin_utils.common import hostvars
 from ..plugin_utils.common.check import InventoryCheck
 from ..plugin_utils.firewall import port_rules, spec
 from ..plugin_utils.model import firewall
+from ..plugin_utils.redis.result import read_scope
 
 
 class ActionModule(InventoryCheck):
@@ -30,5 +31,6 @@ class ActionModule(InventoryCheck):
     def build_result(self) -> spec.FirewallCheck:
         # Application hosts are only clients: the role does not contact them.
         servers = self.inventory.firewall_hosts
-        machines = port_rules.build_port_rules(self._hosts, servers.keys() & self.vars["ansible_play_hosts"])
+        playing, scope = servers.keys() & self.vars["ansible_play_hosts"], read_scope(self.vars)
+        machines = port_rules.build_port_rules(self._hosts, playing & {*scope.hosts} if scope else playing)
         return spec.FirewallCheck({name: rules for name, rules in machines.items() if name in servers})

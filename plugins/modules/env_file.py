@@ -32,6 +32,7 @@ options:
   host: {description: The inventory host., type: str, default: ''}
   records: {description: Directory with a record of each written path., type: str, default: ''}
   undeclared_proxies: {description: "Proxies to report, as service and unit file.", type: dict, default: {}}
+  frozen: {description: Keys that keep the value that they have in the file., type: list, elements: str, default: []}
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
 EXAMPLES = r"""

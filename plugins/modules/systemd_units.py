@@ -77,6 +77,12 @@ options:
         elements: str
         required: true
       files: {description: Path prefixes of the files to validate., type: list, elements: str, required: true}
+  only_sections:
+    description:
+      - By path in O(files), the names of the sections to change. A section starts with the comment C(# ---- NAME).
+      - The rest of that file, and the files that match O(remove_unlisted), stay as they are.
+    type: dict
+    default: {}
   requires_packages:
     description: Whether to do nothing until all O(packages) are installed.
     type: bool

@@ -94,6 +94,14 @@ def parse(text: str) -> Iterator[Statement]:
         position = found.end()
 
 
+def keep_values(text: str, assignments: str, keys: Sequence[str]) -> str:
+    """Return `assignments` with the values that `keys` have in a file's `text`. Raises InvalidLine."""
+    values = {each.key: each.value for each in parse(text.removeprefix(_BYTE_ORDER_MARK)) if each.key in keys}
+    return "".join(
+        f"{each.key}={values[each.key]}\n" if values.get(each.key) else each.text for each in parse(assignments)
+    )
+
+
 def update(text: str, assignments: str, notes: Sequence[str] = (), copy_suffix: str = "") -> Edit:
     """Give a file's `text` the KEY=value lines in `assignments`, and remove the other lines that Cistern added.
 

@@ -33,7 +33,8 @@ def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
     have = state.files[state.path]
     copy_suffix = state.copies[state.path].removeprefix(state.path)
     try:
-        change = edit.update((have and have.text) or "", spec.assignments, spec.notes, copy_suffix)
+        text = (have and have.text) or ""
+        change = edit.update(text, edit.keep_values(text, spec.assignments, spec.frozen), spec.notes, copy_suffix)
     except edit.InvalidLine as error:
         problem = f"line {error} of {spec.path} is not a comment or KEY=value, or has unbalanced quotes"
         raise Refused(Finding("APP_ENV_UNPARSABLE", problem, "Correct that line. The file was not changed")) from None

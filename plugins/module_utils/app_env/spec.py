@@ -32,6 +32,8 @@ class EnvSpec:
     omitted: list[str] = field(default_factory=list)
     # Whether the application gets a TLS client key, which belongs to `owner` or else to root.
     has_client_key: bool = False
+    # The keys that keep the value that they have in the file.
+    frozen: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

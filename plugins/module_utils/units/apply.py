@@ -12,6 +12,7 @@ from ..host.interruption import require_active_run
 from ..host.steps import WriteFile, apply_steps, require_convergence
 from . import observe, validate
 from .plan import plan_unit_changes, summarize_steps
+from .sections import keep_other_sections
 from .spec import UnitsSpec
 
 
@@ -40,11 +41,13 @@ def converge(spec: UnitsSpec, check_mode: bool, begin_changes: Callable[[], None
     if result.refused or is_unmanaged or (spec.requires_packages and missing):
         return result
     spec = observe.resolve_removals(spec)
-    state = observe.observe_units(spec)
-    if check_mode or not plan_unit_changes(spec, state):
-        return _apply(spec, state, result, check_mode, begin_changes)
+    merged = keep_other_sections(spec)
+    state = observe.observe_units(merged)
+    if check_mode or not plan_unit_changes(merged, state):
+        return _apply(merged, state, result, check_mode, begin_changes)
     with lock.hold_machine_lock("units"):
-        return _apply(spec, observe.observe_units(spec), result, check_mode, begin_changes)
+        merged = keep_other_sections(spec)
+        return _apply(merged, observe.observe_units(merged), result, check_mode, begin_changes)
 
 
 def _apply(

@@ -70,6 +70,7 @@ def detect_unit_drift(spec: UnitsSpec | None, validates: bool = False) -> Drift 
     # Import lazily: other hosts would compile these files for nothing.
     from . import observe, validate
     from .plan import plan_unit_changes
+    from .sections import keep_other_sections
 
     conflicts = observe.find_claim_conflicts(spec)
     if conflicts or packages.find_missing_packages(spec.packages):
@@ -79,7 +80,7 @@ def detect_unit_drift(spec: UnitsSpec | None, validates: bool = False) -> Drift 
         return Drift(differs=True, refusals=refusals)
     if spec.only_if_exists and not fs.exists(spec.only_if_exists):
         return Drift(differs=False)
-    spec = observe.resolve_removals(spec)
+    spec = keep_other_sections(observe.resolve_removals(spec))
     steps = plan_unit_changes(spec, observe.observe_units(spec))
     checks = validate.select_validation_commands(spec, steps) if validates else []
     return Drift(

@@ -60,6 +60,7 @@ class UnitsSpec:
     packages: list[str] = field(default_factory=list)
     claims: Annotated[Claims, OPAQUE] | None = None
     removals: list[Removal] = field(default_factory=list)
+    only_sections: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

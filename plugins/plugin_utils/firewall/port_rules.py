@@ -139,6 +139,7 @@ def build_port_rules(hosts: Sequence[Host], play_hosts: Collection[str]) -> dict
                 networks=_group_networks_by_ip_version(
                     each for host, port in services[number] for each in machines.list_allowed_sources(host, port)
                 ),
+                section=services[number][0][1].section,
             )
             # Sort by port, so that a change of the TLS level does not reload equivalent rules.
             for number in sorted(services)

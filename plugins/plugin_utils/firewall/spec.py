@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared
 from ..redis import claims
 from ..redis import spec as redis
+
+# The sections of the rules file, apart from those of format_redis_section(). An operation changes only its own.
+CITUS, MONITORING, SENTINEL = "Citus", "Monitoring", "Sentinel"
 
 
 @dataclass(frozen=True)
@@ -29,6 +32,8 @@ class Port:
     networks: Sequence[str] = ()
     # Whether it may be unused now, such as the TLS port before TLS is enabled.
     is_spare: bool = False
+    # The section of the rules file that contains it.
+    section: str = MONITORING
 
 
 @dataclass(frozen=True)
@@ -54,6 +59,7 @@ class PortRule:
     description: str
     # The allowed sources, as {"ip" or "ip6": networks}.
     networks: dict[str, list[str]]
+    section: str = MONITORING
 
 
 @dataclass(frozen=True)
@@ -68,6 +74,10 @@ class FirewallCheck:
     """The result of the action firewall_check: the rules for the machine of each server."""
 
     machines: Mapping[str, MachineRules]
+
+
+def format_redis_section(deployment: str) -> str:
+    return f"Redis {deployment}"
 
 
 def read_settings(variables: HostVariables) -> Settings:
@@ -85,7 +95,7 @@ def read_hosts(inventory: Inventory) -> list[Host]:
             name=name,
             machine=inventory.get_ssh_address_and_port(name),
             addresses=[inventory.get_ssh_address_and_port(name)[0], *services.list_addresses(name)],
-            ports=list(services.list_ports(name)),
+            ports=[services.assign_section(name, port) for port in services.list_ports(name)],
             is_enabled=bool(inventory[name].get_optional_boolean("cistern_firewall")),
             settings=read_settings(inventory[name]),
             declared=inventory.read(name, "firewall", ("firewall_",)),
@@ -138,6 +148,16 @@ class _Services:
             yield self._monitoring[name].address
         if name in self._nodes:
             yield self._nodes[name].address
+
+    def assign_section(self, name: str, port: Port) -> Port:
+        """Return a port of the host `name` with the section of the service that listens on it."""
+        if port.variable.startswith(("citus_", "etcd_")):
+            return replace(port, section=CITUS)
+        if port.variable.startswith("redis_sentinel_"):
+            return replace(port, section=SENTINEL)
+        if port.variable.startswith("monitoring_"):
+            return port
+        return replace(port, section=format_redis_section(self._redis.instances[name].deployment))
 
     def list_ports(self, name: str) -> Iterator[Port]:
         groups = self._groups

@@ -150,7 +150,15 @@ class Application(Client):
             notes=env.notes,
             omitted=[key for key in env.omitted if key in env.logins],
             has_client_key="REDIS_TLS_KEY" in env.generated,
+            frozen=self._list_frozen_keys(),
         )
+
+    def _list_frozen_keys(self) -> list[str]:
+        """Return the other product's keys during a password rotation. Its servers may lack the inventory's values."""
+        env, operation = self.env, self.variables.get("__cistern_operation")
+        if operation == "citus_rotate":
+            return [key for key in env.generated if key not in env.database_keys]
+        return env.database_keys if operation == "redis_rotate" else []
 
     def list_redis_ca_files(self) -> list[File]:
         if not (deployment := self.env.tls_deployment):

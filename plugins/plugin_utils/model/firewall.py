@@ -15,8 +15,9 @@ from ...module_utils.units.drift import Drift
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..common.hostvars import HostVariables
 from ..common.results import Register
-from ..firewall.spec import FirewallCheck, read_settings
+from ..firewall.spec import CITUS, MONITORING, SENTINEL, FirewallCheck, format_redis_section, read_settings
 from ..host import opt_in
+from ..redis.result import read_scope
 from .base import Model, build_file_spec
 
 PROGRAM = "/usr/local/lib/cistern/firewall.py"
@@ -118,7 +119,27 @@ class Firewall(Model):
         # Checks the syntax of the new rules, and that they admit the connected clients.
         on_blocked_clients = read_settings(self.variables).on_blocked_clients
         check = Check(["python3", "{root}" + PROGRAM, "check", on_blocked_clients, "{root}" + RULES], [RULES, PROGRAM])
-        return UnitsSpec(files, units=[unit], checks=[check], packages=["nftables", "iproute2"], requires_packages=True)
+        return UnitsSpec(
+            files,
+            units=[unit],
+            checks=[check],
+            packages=["nftables", "iproute2"],
+            requires_packages=True,
+            only_sections=self._select_sections(),
+        )
+
+    def _select_sections(self) -> dict[str, list[str]]:
+        """Return the option of systemd_units that confines an operation to the rules of its target."""
+        operation = self.variables.get("__cistern_operation", "")
+        if operation.startswith("citus_"):
+            return {RULES: [CITUS]}
+        if not (scope := read_scope(self.variables)):
+            return {}
+        sections = [*map(format_redis_section, scope.deployments)]
+        machines = map(self.inventory.get_ssh_address_and_port, scope.sentinels)
+        sections += [SENTINEL] if self.inventory.get_ssh_address_and_port(self.host) in machines else []
+        # Uninstalling a deployment may remove exporters.
+        return {RULES: [*sections, MONITORING] if operation == "redis_remove" else sections}
 
 
 def _build_host_inspection_options(variables: HostVariables) -> dict[str, object]:

@@ -100,6 +100,11 @@ class Proxy(Client):
         return []
 
     @property
+    def only_sections(self) -> dict[str, list[str]]:
+        """The option of systemd_units that confines an operation to the listeners of its target."""
+        return {}
+
+    @property
     def directory(self) -> str:
         return f"/etc/cistern-{self.SERVICE}-proxy"
 
@@ -156,13 +161,16 @@ class Proxy(Client):
             ],
             units=[Unit(self.unit, [self.unit_file], reloads=[f"{directory}/*.crt", *(each.path for each in files)])],
             remove_unlisted=[f"{directory}/*.ca.pem"],
+            only_sections=self.only_sections,
             # Check mode creates no CA and issues no client certificate, without which the check would fail.
             checks=[] if self["ansible_check_mode"] and self.list_authorities() else [check],
         )
 
     def describe_installed_files(self) -> UnitsSpec:
         """Return the systemd_units options that, in check mode, report a change if an installed proxy is outdated."""
-        return UnitsSpec(self._list_configuration_files(), only_if_exists=self.unit_file)
+        return UnitsSpec(
+            self._list_configuration_files(), only_if_exists=self.unit_file, only_sections=self.only_sections
+        )
 
     def _list_configuration_files(self) -> list[FileTemplate]:
         common = Common(
@@ -178,6 +186,12 @@ class Proxy(Client):
             for name, ca in self.list_authorities().items()
         ]
         path = f"{self.directory}/haproxy.cfg"
+        unused = [f"{name}.ca.pem" for name in self.only_sections.get(path, ())]
+        files += [
+            build_file_spec(f"{self.directory}/{name}", absent=True)
+            for name in unused
+            if name not in self.list_authorities()
+        ]
         values = {**self.describe_routes(), "common": common}
         return [*files, build_file_spec(path, "0640", group=USER, template=f"{path[1:]}.j2", vars=values, secret=True)]
 

@@ -133,10 +133,10 @@ def build_host_inspection_options(variables: HostVariables) -> dict[str, object]
         "claims": instance.check.claims.get(instance.host),
     }
     requirements: dict[str, object] = {}
-    if instance.has_sentinel:
+    if instance.manages_sentinel:
         request |= {"packages": sentinel.package_names, "sentinel": sentinel.describe_desired_sentinel_state()}
         requirements["sentinel"] = sentinel.describe_required_packages(sentinel.package_names)
-    if instance.has_instance:
+    if instance.manages_instance:
         request |= {"packages": instance.package_names, "instance": instance.describe_desired_instance_state()}
         requirements |= dict.fromkeys(
             ("packages", "instance"), instance.describe_required_packages(instance.package_names)
@@ -184,13 +184,11 @@ def describe_reach(variables: HostVariables) -> Reach:
     given = variables.get("__redis_targets") or str(variables.get("cistern_target", "")).split(",")
     names = {name.strip() for name in given}
     targets = {
-        name: each
-        for name, each in model.check.members.items()
-        if requires_all or not names.isdisjoint([name, *each.instances])
+        name: each for name, each in model.check.members.items() if not names.isdisjoint([name, *each.instances])
     }
-    # A removal updates all Sentinels.
     hosts = [host for each in targets.values() for host in (*each.instances, *each.sentinels)]
-    hosts = list(dict.fromkeys([*hosts, *(model.check.sentinels if model.check.leaving.instances else ())]))
+    # After a removal, a Sentinel may belong to another host of its machine.
+    hosts = list(dict.fromkeys([*hosts, *(model.check.scope.sentinels if model.check.scope else ())]))
     down = [host for host in hosts if model.results.is_unreachable(Register.REDIS_REACHED, host)]
     if requires_all and down:
         return Reach(hosts, str(_refuse_unreachable(down, "this operation must change all servers together")))
@@ -368,9 +366,7 @@ def describe_password_rotation_progress(variables: HostVariables) -> RotationPro
     sentinels = host.results.collect(Register.SENTINEL_ROTATED, SentinelResult).values()
     has_sentinels = any(result.has_old_password for result in sentinels)
     has_admin = any(result.has_old_admin_password for result in sentinels)
-    applications = check_env_files_are_deployed(
-        host.inventory, host.select_deployments(variables["ansible_play_hosts_all"])
-    )
+    applications = check_env_files_are_deployed(host.inventory, filter(host.check.covers, host.check.members))
     is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
     return RotationProgress(
         has_changes=bool(users) or has_sentinels or has_admin or any(result.changed for result in instances),

@@ -281,7 +281,7 @@ class Backup(RedisInstance):
         needs_probe = self.has_instance and self.is_backed_up and is_untested
         members = self.deployment.instance_hosts if needs_probe else []
         return BackupTasks(
-            is_needed=(self.is_backed_up or may_have_jobs) and not is_halted,
+            is_needed=self.manages_instance and (self.is_backed_up or may_have_jobs) and not is_halted,
             unit=self.job_unit,
             state=self.state_directory,
             needs_probe=needs_probe,
@@ -300,14 +300,17 @@ class Backup(RedisInstance):
 
     @functools.cached_property
     def deployments_with_backups(self) -> list[str]:
-        members = self.check.members.items()
-        return [name for name, each in members if any(self._get_instance(host).backup for host in each.instances)]
+        return [*filter(self._has_backups, self.check.members)]
+
+    def _has_backups(self, name: str) -> bool:
+        members = self.check.members.get(name)
+        return bool(members and any(self._get_instance(host).backup for host in members.instances))
 
     def select_deployments_to_back_up(self) -> list[str]:
         """Return the deployment in cistern_target, or else all deployments that have backups and a host in the play."""
         playing, members = {*self.variables["ansible_play_hosts_all"]}, self.check.members
         if self._target:
-            return [name for name in self.deployments_with_backups if name == self._target]
+            return [*filter(self._has_backups, [self._target])]
         return [name for name in self.deployments_with_backups if not playing.isdisjoint(members[name].instances)]
 
     def validate_backup_request(self) -> list[str]:
@@ -325,9 +328,9 @@ class Backup(RedisInstance):
         return format_all(self._find_restore_errors())
 
     def _find_restore_errors(self) -> Iterator[Finding]:
-        choices, external, source = self.deployments_with_backups, self.spec.restore_backup, self.spec.restore_source
+        external, source = self.spec.restore_backup, self.spec.restore_source
         yield from self._key_filters.errors
-        if self._target not in choices:
+        if not self._has_backups(self._target):
             yield Finding(
                 "BACKUP_NOT_CONFIGURED",
                 f"{self._target} has no redis_backup setting",
@@ -340,7 +343,8 @@ class Backup(RedisInstance):
                 yield Finding(
                     "VAR_MISSING", f"has no `{'` and no `'.join(missing)}` key", subject="redis_restore_backup"
                 )
-        elif source and source not in choices:
+        elif source and not self._has_backups(source):
+            choices = self.deployments_with_backups
             problem = f"{source} is not a deployment with redis_backup; use {' or '.join(choices)}"
             yield Finding("RESTORE_SOURCE_INVALID", problem, subject="redis_restore_source")
 

@@ -186,6 +186,15 @@ class RedisHost(Model):
         return self.host in self.check.instances
 
     @property
+    def manages_instance(self) -> bool:
+        """Whether this run may change this host's instance. An operation may concern only the host's Sentinel."""
+        return self.has_instance and (not self.check.scope or self.host in self.check.scope.instances)
+
+    @property
+    def manages_sentinel(self) -> bool:
+        return self.has_sentinel and (not self.check.scope or self.host in self.check.scope.sentinels)
+
+    @property
     def has_sentinel(self) -> bool:
         return self.host in self.check.sentinels
 
@@ -624,7 +633,7 @@ class RedisInstance(RedisHost):
     def package_names(self) -> list[str]:
         # redis-server requires redis-tools of the same version.
         optional = {
-            self.flavor.sentinel: self.has_sentinel,
+            self.flavor.sentinel: self.manages_sentinel,
             **dict.fromkeys(TLS_PACKAGES, self.has_tls or self.machine.has_tls),
         }
         return [self.flavor.server, *self.common_package_names, *filter(optional.get, optional)]

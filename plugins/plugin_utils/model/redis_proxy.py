@@ -16,9 +16,10 @@ from ..common import external_certificates
 from ..common.certificates import Authority, read_signing_ca
 from ..common.results import Register
 from ..redis import proxies
-from ..redis.deployments import Deployment, plan_removal
+from ..redis.deployments import Deployment, Removal, plan_removal
 from ..redis.proxies import Listener
 from ..redis.result import CheckResult
+from ..redis.scope import Scope, select_scope, split_target
 from ..redis.spec import Host, Instance, Sentinel, Spec
 from .app_env import CERTIFICATE_DAYS, LONGEST_COMMON_NAME, ClientCertificate
 from .haproxy import USER, Proxy, format_server_name
@@ -71,15 +72,39 @@ class RedisProxy(Proxy):
         return proxies.read_proxy(self.variables)
 
     @cached_property
+    def _removal(self) -> Removal | None:
+        removed = self.variables.get("__redis_proxy_removed")
+        return plan_removal(Spec.read(self.inventory), split_target(str(removed))) if removed else None
+
+    @cached_property
+    def _scope(self) -> Scope | None:
+        if self._removal:
+            return select_scope(Spec.read(self.inventory), str(self["__redis_proxy_removed"]), self._removal.spec)
+        return self.redis_check.scope
+
+    @property
+    def only_sections(self) -> dict[str, list[str]]:
+        return {f"{self.directory}/haproxy.cfg": self._scope.deployments} if self._scope else {}
+
+    @property
+    def is_wanted(self) -> bool:
+        return bool(self._listeners)
+
+    @cached_property
     def served(self) -> list[tuple[Listener, Deployment]]:
+        """The listeners that this run may change, in the order of the sections of haproxy.cfg."""
+        own = [pair for pair in self._listeners if not self._scope or pair[1].name in self._scope.deployments]
+        return sorted(own, key=lambda pair: pair[1].name)
+
+    @cached_property
+    def _listeners(self) -> list[tuple[Listener, Deployment]]:
         """The listeners with their deployments, without the servers that this run has removed."""
         if not self.proxy.listeners:
             return []
         deployments = self.deployments
         listeners = [each for each in self.proxy.listeners if each.deployment in deployments]
-        if removed := self.variables.get("__redis_proxy_removed"):
-            names = [name.strip() for name in str(removed).split(",")]
-            remaining = plan_removal(Spec.read(self.inventory), names).deployments
+        if self._removal:
+            remaining = self._removal.deployments
             return [(each, remaining[each.deployment]) for each in listeners if each.deployment in remaining]
         return [(each, self._apply_planned_tls_level(deployments[each.deployment])) for each in listeners]
 

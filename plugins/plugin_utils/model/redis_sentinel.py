@@ -65,6 +65,11 @@ class Sentinel(RedisHost):
         return [self.deployments[name] for name in self.monitored_deployment_names]
 
     @cached_property
+    def managed(self) -> list[Deployment]:
+        """The monitored deployments that this run may change. An operation leaves the other monitors as they are."""
+        return [each for each in self.monitored if self.check.covers(each.name)]
+
+    @cached_property
     def latest(self) -> RedisObservation:
         """The most recent inspection. The role inspects a Sentinel again after changing its Redis instances."""
         return self.results.get(Register.SENTINEL_OBSERVED, RedisObservation) or self.observed
@@ -152,6 +157,8 @@ class Sentinel(RedisHost):
         files += [
             build_file_spec(HOOKS[directive], "0755", source=source, absent=not source)
             for directive, source in self.hook_sources.items()
+            # The other monitors may still run the script.
+            if source or len(self.managed) == len(self.monitored)
         ]
         for deployment in self.tls_deployments:
             files += certificates.list_ca_bundle_and_tls_endpoint_files(deployment, self.authority, self.uses_tls)
@@ -190,7 +197,12 @@ class Sentinel(RedisHost):
 
     def _list_monitors_to_remove(self) -> list[RetiredMonitor]:
         """Return the monitors of deployments that were removed or are assigned to other Sentinels."""
-        nodes = [(each.monitor, node) for each in self.deployments.values() for node in each.nodes]
+        nodes = [
+            (each.monitor, node)
+            for each in self.deployments.values()
+            if self.check.covers(each.name)
+            for node in each.nodes
+        ]
         nodes += [(node.monitor, node) for node in self.check.leaving.instances.values()]
         wanted = {deployment.monitor for deployment in self.monitored}
         return [
@@ -207,9 +219,15 @@ class Sentinel(RedisHost):
         has_exporter = self.is_monitored and self.is_enabled("monitoring_scrape_sentinels")
         exporter = settings.describe_service_user("cistern-exporter", settings.SENTINEL_EXPORTER_RULES)
         template, announced = "etc/redis/sentinel.conf.j2", self.check.sentinels[self.host]
-        instances = [spec.Instance(self.inventory[each.nodes[0].host]) for each in self.monitored]
-        proxied = [each for each in instances if each.deployment in self.check.proxied]
-        removed = [acl.ALL] if all(each.users_policy == "exact" for each in instances) else []
+        instances = [spec.Instance(self.inventory[each.nodes[0].host]) for each in self.managed]
+        others = [each.monitor for each in self.deployments.values() if not self.check.covers(each.name)]
+        proxied = [each for each in self.monitored if each.name in self.check.proxied]
+        own_proxied = [each for each in proxied if self.check.covers(each.name)]
+        logins = [spec.Instance(self.inventory[each.nodes[0].host]) for each in own_proxied or proxied]
+        is_exact = len(instances) == len(self.monitored) and all(each.users_policy == "exact" for each in instances)
+        removed = [acl.ALL] if is_exact else []
+        # The proxies of the other deployments keep their passwords.
+        removed += proxies.list_users_to_reset(self.variables) if len(own_proxied) == len(proxied) else []
         return SentinelSpec(
             unit=self.spec.unit,
             conf=build_file_spec(
@@ -218,13 +236,13 @@ class Sentinel(RedisHost):
             files=self.files,
             password=password,
             admin_password=admin_password,
-            users=[*([exporter] if has_exporter else []), *proxies.describe_sentinel_users(proxied)],
-            remove_users=removed + proxies.list_users_to_reset(self.variables),
+            users=[*([exporter] if has_exporter else []), *proxies.describe_sentinel_users(logins)],
+            remove_users=removed,
             certificate=self.certificate,
             hooks={directive: HOOKS[directive] if source else "" for directive, source in self.hook_sources.items()},
-            deployments=[*map(settings.describe_monitor, self.monitored, instances)],
+            deployments=[*map(settings.describe_monitor, self.managed, instances)],
             me=f"{announced.address} {announced.port}",
-            retired=self._list_monitors_to_remove(),
+            retired=[*self._list_monitors_to_remove(), *(RetiredMonitor(name, "") for name in others)],
         )
 
     def plan_reconfiguration_and_restart(self) -> SentinelRollout:
@@ -232,10 +250,10 @@ class Sentinel(RedisHost):
         outcomes, playing = self.collect_outcomes(Register.SENTINEL_CHANGED), self["ansible_play_hosts"]
         postponed = {host for host, each in outcomes.items() if each.pending and not self.has_rolling_restart_policy}
         return SentinelRollout(
-            is_halted={*self.monitored_deployment_names} <= self.select_deployments(self.failed_hosts),
+            is_halted={each.name for each in self.managed} <= self.select_deployments(self.failed_hosts),
             differs=self.report.differs or bool(missing),
             has_changed_instances=not self.changed_deployments.isdisjoint(self.monitored_deployment_names),
-            is_first=any(deployment.sentinels[0].host == self.host for deployment in self.monitored),
+            is_first=any(deployment.sentinels[0].host == self.host for deployment in self.managed),
             serial_phases=[
                 (phase, host)
                 for phase in ("move", "restart", "reset")

@@ -99,7 +99,9 @@ def find_listener_errors(spec: Spec, observed: Observed) -> list[Finding]:
     ]
     for server in spec.servers:
         result = observed.get(server.name)
-        is_member = isinstance(server, Sentinel) or server.mode.linked
+        # An operation may inspect only the Sentinel of a host.
+        is_skipped = result is not None and result.sentinel is not None and result.instance is None
+        is_member = isinstance(server, Sentinel) or (server.mode.linked and not is_skipped)
         if is_member and result and result.facts.usage:
             error = _check_address_is_bound(server, result.facts.usage.local_addresses)
             found += [affect(error, [server.name])] if error else []

@@ -33,6 +33,7 @@ from . import (
     machine_checks,
     proxies,
     rollout,
+    scope,
     sentinel_checks,
     start_risks,
     target_checks,
@@ -90,11 +91,14 @@ class Check:
         self._inspected: Observed = self._results if request.machines else {}
         self._declared = _apply_baseline_overrides(declared, self._inspected)
         # Several cluster hosts can be removed in one run, so that slots move only once.
-        names = request.target.split(",") if request.operation == "redis_remove" else []
-        self._removed = [name.strip() for name in names if name.strip()]
+        self._removed = scope.split_target(request.target) if request.operation == "redis_remove" else []
         self.removal = deployments.plan_removal(self._declared, self._removed, self._results)
         self.spec, self.deployments = self.removal.spec, self.removal.deployments
         self._is_targeted = request.operation in TARGETED_OPERATIONS and not request.machines
+        target = request.target if request.operation.startswith("redis_") else ""
+        self._scope = scope.select_scope(self._declared, target, self.spec if self._removed else None)
+        # The hosts of the play that this run may change.
+        self._acting = [name for name in self._playing if not self._scope or name in self._scope.hosts]
 
     def find_problems(self) -> Iterator[Finding]:
         """Yield all errors and warnings."""
@@ -103,7 +107,8 @@ class Check:
             # The other errors would follow from these, and their remedies would lead further astray.
             yield from refused
             return
-        yield from validate_inventory(self.spec, self.deployments, self._inspected, self.request.offline)
+        hosts = self._scope.instances if self._scope else None
+        yield from validate_inventory(self.spec, self.deployments, self._inspected, self.request.offline, hosts=hosts)
         yield from deployment_checks.find_unresolved_names(self._declared)
         yield from self._validate_operation()
         yield from proxies.validate_proxies(self.inventory, self._declared)
@@ -130,13 +135,14 @@ class Check:
             },
             instances=list(self.spec.instances),
             sentinels=deployments.list_sentinels(self.deployments),
-            machines=describe_machines(self._declared, self._playing),
+            machines=describe_machines(self._declared, self._list_machine_owners()),
             claims=self._claims,
             resolved_names={
                 each.given_address: each.resolved_address for each in self._declared.servers if each.resolved_address
             },
             proxied=proxies.list_proxied_deployments(self.inventory),
             leaving=self.removal.leaving,
+            scope=self._scope,
         )
         if not self.request.machines:
             return result
@@ -145,56 +151,65 @@ class Check:
             result, id=first.id, upgrades=self._upgrade_plan.upgrades, selected=self._select_hosts()
         )
 
+    def _list_machine_owners(self) -> list[str]:
+        """Return the hosts that may act for their machine. An instance outside the scope must not be chosen."""
+        own = self._scope.instances if self._scope else self._declared.instances
+        return [name for name in self._acting if name in own or name not in self._declared.instances]
+
     def _validate_operation(self) -> Iterator[Finding]:
         operation, target, before = self.request.operation, self.request.target, self.removal.before
-        if self._is_targeted or operation in ("redis_upgrade", "redis_promote"):
+        names = (scope.split_target(target) if operation in scope.MULTIPLE_TARGETS else []) or [target]
+        begins_rotation = operation == "redis_rotate" and not self.request.machines
+        if self._is_targeted or begins_rotation or operation in ("redis_upgrade", "redis_promote"):
             allowed = modes.SHARDED if operation == "redis_rebalance" else None
-            for each in self._removed or [target]:
+            for each in names:
                 yield from target_checks.validate_target_deployment(each, before, operation == "redis_remove", allowed)
         if operation == "redis_upgrade":
-            yield from upgrade.validate_upgrade_request(self._declared, target)
+            for each in names:
+                yield from upgrade.validate_upgrade_request(self._declared, each)
         if operation == "redis_promote" and target in self.spec.deployments:
             yield from target_checks.validate_promotion(self.spec.deployments[target], self._playing)
-        if operation == "redis_rotate_scope":
+        if operation == "redis_rotate_scope" and self._scope:
+            yield from scope.warn_about_unrotated_passwords(self._declared, self._scope)
             uses = {
                 host: [each.deployment, *(one.deployment for one in proxies.read_proxy(self.inventory[host]).listeners)]
                 for host, each in self._applications.items()
             }
-            yield from target_checks.check_password_rotation_includes_all_hosts(target, before, uses, self._playing)
+            yield from target_checks.check_password_rotation_includes_all_hosts(names, before, uses, self._playing)
         if operation == "redis_remove":
             yield from clusters.check_node_removal_includes_remaining_node(self.deployments, self._playing)
             yield from target_checks.validate_uninstall(self.removal, self._playing)
 
     def _validate_against_hosts(self) -> Iterator[Finding]:
-        observed, request = self._observed, self.request
+        observed, request, covered = self._observed, self.request, self._covered
         yield from self._upgrade_plan.findings
+        if self._scope and request.operation != "redis_restart":
+            yield from scope.find_shared_changes(self.spec, self._scope, observed, request.operation)
         yield from self._find_resource_problems()
         yield from changes.find_listener_errors(self.spec, observed)
         if not request.operation:
             yield from changes.warn_of_leftovers(self.spec, self.deployments, observed)
         yield from self._clusters.findings
         yield from self._find_skipped_prerequisites()
-        yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._playing, [request.observed])
-        yield from start_risks.find_data_loss_risks_on_start(self.deployments, observed)
-        yield from start_risks.find_split_brain_errors(self.deployments, observed)
-        for name, each in self.deployments.items():
+        yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._acting, [request.observed])
+        yield from start_risks.find_data_loss_risks_on_start(covered, observed)
+        yield from start_risks.find_split_brain_errors(covered, observed)
+        for name, each in covered.items():
             yield from tls.describe_unfinished_migration(self.spec.deployments[name], each.tls, each.clients, observed)
-        yield from tls_checks.check_ca_change_includes_all_hosts(self.deployments, observed, request.excluded)
-        yield from tls_checks.check_controller_has_cas(self.spec, self.deployments, self._latest)
+        yield from tls_checks.check_ca_change_includes_all_hosts(covered, observed, request.excluded)
+        yield from tls_checks.check_controller_has_cas(self.spec, covered, self._latest)
         if request.operation in ("", "redis_promote", "redis_restart", "redis_upgrade"):
-            yield from dependents.find_broken_dependents(self.spec, self.deployments, observed, self._play)
+            yield from dependents.find_broken_dependents(self.spec, self.deployments, observed, self._play, self._scope)
         if request.operation == "redis_rotate":
             yield from user_checks.find_unchecked_rules(observed)
-        for one in self.spec.deployments.values():
+        for one in map(self.spec.deployments.__getitem__, covered):
             if one.first.external_primary:
                 from . import following  # Few inventories need it.
 
                 yield from following.validate_against_hosts(one, observed, request.operation)
         restarted = request.target if request.operation == "redis_restart" else ""
         proxied = proxies.list_proxied_deployments(self.inventory)
-        yield from rollout.find_unsafe_changes(
-            self.spec, self.deployments, observed, request.excluded, restarted, proxied
-        )
+        yield from rollout.find_unsafe_changes(self.spec, covered, observed, request.excluded, restarted, proxied)
 
     def _find_skipped_prerequisites(self) -> Iterator[Finding]:
         """The backup jobs check their own prerequisite, because a playbook installs them without an inspection."""
@@ -222,13 +237,13 @@ class Check:
 
     def _select_hosts(self) -> Selection:
         hosts = self.spec.hosts
-        observed = {name: result for name, result in self._observed.items() if name in hosts and name in self._scope}
+        observed = {name: result for name, result in self._observed.items() if name in hosts}
         selected = host_selection.select_hosts(
-            self.spec, self.deployments, observed, self._clusters.changing, self.request.applies_changes
+            self.spec, self._covered, observed, self._clusters.changing, self.request.applies_changes
         )
         return dataclasses.replace(
             selected,
-            moved_primaries=rollout.find_primaries_with_changed_endpoint(self.deployments, observed),
+            moved_primaries=rollout.find_primaries_with_changed_endpoint(self._covered, observed),
             unreachable=[name for name in self._observed if not self._was_reached(name)],
         )
 
@@ -243,9 +258,7 @@ class Check:
     def _observed(self) -> Observed:
         """The results of the hosts in the play, omitting those that skipped the role."""
         active, results = {*self._play["ansible_play_hosts"]}, self.inventory.results
-        hosts = (
-            name for name in self._playing if name not in active or results.get_status(self.request.observed, name)
-        )
+        hosts = (name for name in self._acting if name not in active or results.get_status(self.request.observed, name))
         return {name: self._results.get(name) for name in hosts}
 
     @cached_property
@@ -257,25 +270,27 @@ class Check:
         }
 
     @cached_property
-    def _scope(self) -> Collection[str]:
-        """The hosts that this run may change."""
-        if self.request.operation in ("redis_upgrade", "redis_promote"):
-            return host_selection.select_hosts_to_upgrade(self._declared, self.deployments, self.request.target)
-        return self._declared.hosts
+    def _covered(self) -> Deployments:
+        """The deployments that this run may change."""
+        names = self._scope.deployments if self._scope else self.deployments
+        return {name: each for name, each in self.deployments.items() if name in names}
 
     @cached_property
     def _upgrade_plan(self) -> upgrade.Plan:
         if self.request.operation == "redis_restart":
             return upgrade.Plan({}, [])
-        return upgrade.plan_upgrades(self._declared, {name: self._latest[name] for name in self._scope})
+        hosts = self._scope.instances if self._scope else self._declared.hosts
+        return upgrade.plan_upgrades(self._declared, {name: self._latest[name] for name in hosts})
 
     @cached_property
     def _clusters(self) -> clusters.ClusterComparison:
-        return clusters.compare_clusters_with_inventory(self.deployments, self._observed)
+        return clusters.compare_clusters_with_inventory(self._covered, self._observed)
 
     @cached_property
     def _claims(self) -> dict[str, Claims]:
-        return {} if self._is_targeted else claims.list_claims(self.spec)
+        if self._is_targeted:
+            return {}
+        return claims.list_claims(self.spec, self._scope)
 
     @cached_property
     def _applications(self) -> dict[str, user_checks.Application]:
@@ -293,18 +308,26 @@ def _apply_baseline_overrides(spec: Spec, observed: Observed) -> Spec:
 
 
 def validate_inventory(
-    spec: Spec, described: Deployments, observed: Observed, offline: bool = False, is_adoption: bool = False
+    spec: Spec,
+    described: Deployments,
+    observed: Observed,
+    offline: bool = False,
+    is_adoption: bool = False,
+    hosts: Collection[str] | None = None,
 ) -> list[Finding]:
     """Return the errors and warnings of each instance, machine and deployment.
 
     A problem that several hosts have appears once, and lists them. `offline` means that no inspection of the hosts
-    follows. `is_adoption` means that the settings come from running servers.
+    follows. `is_adoption` means that the settings come from running servers. `hosts` restricts the checks of single
+    instances, which take most of the time.
     """
     found: list[Finding] = []
     for name, sentinel in spec.sentinel_group.items():
         if name not in spec.instances:
             found += (affect(each, [name]) for each in instance_checks.validate_variables(sentinel))
     for name, instance in spec.instances.items():
+        if hosts is not None and name not in hosts:
+            continue
         result = observed.get(name)
         is_installed = is_adoption or (result is not None and instance.flavor.server in result.facts.packages)
         problems = _judge_unverified(_validate_instance(instance, result), is_installed, offline or result is not None)

@@ -11,6 +11,7 @@ from ..common.hostvars import Machine
 from ..common.validation import parse_integer_or_default
 from ..host.claims import claim_addresses, list_bound_host_names
 from ..host.names import NamedServer
+from .scope import Scope
 from .spec import OFF, REQUIRED, Instance, Sentinel, Spec
 
 # The variable that replaces each command-line option of a server. The key "" covers all other options.
@@ -38,8 +39,8 @@ SENTINEL_OPTIONS = {
 }
 
 
-def list_claims(spec: Spec) -> dict[str, Claims]:
-    """Return {host: the resources that its instance and Sentinel require}."""
+def list_claims(spec: Spec, scope: Scope | None = None) -> dict[str, Claims]:
+    """Return {host: the resources that its instance and Sentinel require}, for all servers or those in `scope`."""
     units: dict[Machine, set[str]] = {}
     for server in spec.servers:
         units.setdefault(server.machine, set()).add(server.unit)
@@ -51,9 +52,11 @@ def list_claims(spec: Spec) -> dict[str, Claims]:
         for sentinel in each.sentinels
     }
     names, found = _list_peer_names_by_machine(spec), {}
+    instances = spec.instances.keys() & (scope.instances if scope else spec.instances)
+    sentinels = spec.sentinels.keys() & (scope.sentinels if scope else spec.sentinels)
     for name, host in spec.hosts.items():
-        parts = [_claim_instance(spec.instances[name])] if name in spec.instances else []
-        parts += [_claim_sentinel(spec.sentinels[name], name in with_tls)] if name in spec.sentinels else []
+        parts = [_claim_instance(spec.instances[name])] if name in instances else []
+        parts += [_claim_sentinel(spec.sentinels[name], name in with_tls)] if name in sentinels else []
         if parts:
             binds = [bind for part in parts for bind in part.binds]
             found[name] = dataclasses.replace(

@@ -11,27 +11,45 @@ from ..ansible_compat import Variables
 from ..host.dependents import refuse_disconnection
 from .deployments import Deployment, Deployments
 from .reporting import affect, merge_hosts
+from .scope import Scope
 from .spec import REQUIRED, Instance, Sentinel, Spec
-from .tls import Observed
+from .tls import Observed, get_instance_report
 
 
-def find_broken_dependents(spec: Spec, deployments: Deployments, observed: Observed, play: Variables) -> list[Finding]:
+def find_broken_dependents(
+    spec: Spec, deployments: Deployments, observed: Observed, play: Variables, scope: Scope | None = None
+) -> list[Finding]:
     """Return the errors for the inspected hosts. `play` has the variables of the play."""
     errors: list[Finding] = []
+    instances = scope.instances if scope else spec.instances
     for name, result in observed.items():
         if not (result and result.facts.dependents and name in spec.hosts):
             continue
         # A machine has one exporter, and each instance has its own cache jobs.
-        owners = ["", *([spec.instances[name].service_name] if name in spec.instances else [])]
+        owners = ["", *([spec.instances[name].service_name] if name in instances else [])]
         servers = [pair for pair in _list_servers(spec, deployments) if pair[0].machine == spec.hosts[name].machine]
         broken = [
             each
             for each in result.facts.dependents
             if each.product == "redis" and each.instance in owners
+            if not (scope and _may_use_other_deployment(each, [server for server, _ in servers], scope, observed))
             if not any(_accepts(server, deployment, each) for server, deployment in servers)
         ]
         errors += (affect(error, [name]) for error in refuse_disconnection(broken, play))
     return merge_hosts(errors, ())
+
+
+def _may_use_other_deployment(
+    client: Dependent, servers: list[Instance | Sentinel], scope: Scope, observed: Observed
+) -> bool:
+    """Whether an exporter's port is unknown to the scope, and its machine has `servers` that the run leaves alone."""
+    own = [
+        each for each in servers if each.name in (scope.sentinels if isinstance(each, Sentinel) else scope.instances)
+    ]
+    reports = filter(None, (get_instance_report(observed, each.name) for each in own))
+    ports = {str(port) for each in own for port in (each.port, each.tls_port)}
+    ports |= {report.rollout.announced[1] or "" for report in reports if report.rollout}
+    return len(own) < len(servers) and not client.instance and str(client.port) not in ports
 
 
 def _list_servers(spec: Spec, deployments: Deployments) -> Iterator[tuple[Instance | Sentinel, Deployment]]:

@@ -23,12 +23,12 @@ SECONDS_AFTER_CHANGE, SECONDS_UNCHANGED = 30, 10
 def select_hosts(
     spec: Spec, deployments: Deployments, observed: Observed, clusters: Sequence[str] = (), applies: bool = True
 ) -> Selection:
-    """Select the hosts to provision and to verify, among those in `observed`.
+    """Select the hosts to provision and to verify, among those in `observed` that belong to `deployments`.
 
     `clusters` names the Redis Clusters whose topology needs changes. Pass `applies=False` if --check or tags prevent
     this run from making changes.
     """
-    instances = [each for name, each in spec.instances.items() if name in observed]
+    instances = [each for name, each in spec.instances.items() if name in observed and each.deployment in deployments]
     differing = (
         each.name
         for each in instances
@@ -56,21 +56,6 @@ def select_hosts(
         verify |= _select_health_check_hosts(deployment, observed, applies and has_changes, deployment.name in clusters)
     others = [name for name, result in observed.items() if result and any(result.needs_changes.values())]
     return dataclasses.replace(selected, verify=verify, active=sorted({*selected.hosts, *others, *verify}))
-
-
-def select_hosts_to_upgrade(spec: Spec, deployments: Deployments, target: str) -> set[str]:
-    """Return the Redis and Sentinel hosts that an upgrade of the deployment `target` affects.
-
-    All servers of a machine use the same packages, so the result includes the deployments that share a machine with it.
-    """
-    hosts = {name for name, each in spec.instances.items() if each.deployment == target}
-    while True:
-        hosts |= _add_related_instances(spec.instances.values(), hosts)
-        affected = [each for each in deployments.values() if not hosts.isdisjoint(each.instance_hosts)]
-        sentinels = {host for each in affected for host in each.sentinel_hosts}
-        if sentinels <= hosts:
-            return hosts
-        hosts |= sentinels
 
 
 def _select_health_check_hosts(

@@ -6,8 +6,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from ...module_utils.host.claims.spec import Claims
+from ..common.hostvars import HostVariables
 from ..common.results import Register, Results
 from .deployments import Deployment, Leaving, SentinelNode
+from .scope import Scope
 
 
 @dataclass(frozen=True)
@@ -82,12 +84,25 @@ class CheckResult:
     # The deployments that an application host reaches through its proxy.
     proxied: list[str] = field(default_factory=list)
     leaving: Leaving = field(default_factory=Leaving)
+    # None unless an operation has a target.
+    scope: Scope | None = None
     # Only the second check, which follows the inspection of the hosts, fills these in. `upgrades` is by deployment.
     upgrades: Mapping[str, Upgrade] = field(default_factory=dict)
     selected: Selection = field(default_factory=Selection)
+
+    def covers(self, deployment: str) -> bool:
+        """Whether this run may change a deployment."""
+        return not self.scope or deployment in self.scope.deployments
 
 
 def read_latest(results: Results) -> CheckResult | None:
     """Return the result of this play's second check, or else of the first. Their TLS levels may differ."""
     first, second = (results.get(register, CheckResult) for register in (Register.REDIS_CHECK, Register.REDIS_PLAN))
     return second if first and second and second.id == first.id else first
+
+
+def read_scope(variables: HostVariables) -> Scope | None:
+    """Return the scope of the Redis operation that has included the current role, or None."""
+    is_operation = variables.get("__cistern_operation", "").startswith("redis_")
+    check = variables.inventory.results.get(Register.REDIS_CHECK, CheckResult) if is_operation else None
+    return check.scope if check else None

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Mapping
 
 from ...module_utils.host.findings import Finding
-from ..common.affected_hosts import select_affected_hosts
 from .deployments import Deployment, Deployments, Removal, list_sentinels, select_linked
 from .spec import DeploymentSpec
 
@@ -68,19 +67,20 @@ def validate_uninstall(removal: Removal, playing: Collection[str]) -> Iterator[F
 
 
 def check_password_rotation_includes_all_hosts(
-    target: str, deployments: Deployments, applications: Mapping[str, Collection[str]], playing: Collection[str]
+    targets: Collection[str],
+    deployments: Deployments,
+    applications: Mapping[str, Collection[str]],
+    playing: Collection[str],
 ) -> Iterator[Finding]:
-    """Yield an error if --limit excludes a host that must take part in the password rotation of `target`.
+    """Yield an error if --limit excludes an instance, Sentinel or application of the deployments in `targets`.
 
-    A deployment's instances, Sentinels and applications must all take part. So must every deployment that shares a
-    Sentinel with it. `applications` is {host: names of its deployments}; "" stands for the only one.
+    `applications` is {host: names of its deployments}; "" stands for the only one.
     """
     serves = {host: {name or next(iter(deployments), "") for name in names} for host, names in applications.items()}
     for name, deployment in deployments.items():
         for host in deployment.all_hosts:
             serves.setdefault(host, set()).add(name)
-    changing = [host for host, names in serves.items() if host in playing or target in names]
-    if missing := [host for host in select_affected_hosts(serves, changing) if host not in playing]:
+    if missing := [host for host, names in serves.items() if host not in playing and not names.isdisjoint(targets)]:
         yield Finding(
             "REDIS_ROTATION_PARTIAL",
             f"--limit excludes {', '.join(missing)}, but a password must change on all hosts that share it",

@@ -261,7 +261,7 @@ def check_controller_has_cas(spec: Spec, deployments: Deployments, observed: Obs
     reports: dict[tuple[str, str], list[tuple[str, Finding | None]]] = {}
     uninspected: dict[tuple[str, str], list[str]] = {}
     host_copies = {}
-    for deployment in (each for name, each in spec.deployments.items() if deployments[name].has_tls):
+    for deployment in (spec.deployments[name] for name, each in deployments.items() if each.has_tls):
         for server in deployment.servers:
             source = server if isinstance(server, Instance) else deployment.first
             key, result = (source.ca_dir, source.ca_certificate), observed.get(server.name)

@@ -64,6 +64,7 @@
     host: "{{ inventory_hostname }}"
     records: "{{ __app_env_records }}"
     undeclared_proxies: "{{ lookup('cistern.core.spec', 'proxy.undeclared_units') }}"
+    frozen: "{{ __app_env_file.frozen }}"
     libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written
 

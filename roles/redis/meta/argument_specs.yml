@@ -595,7 +595,7 @@ argument_specs:
     options:
       cistern_target:
         description:
-          - The deployment to upgrade. Set the new C(redis_version) in the inventory first.
+          - The deployment to upgrade, or several separated by commas. Set the new C(redis_version) in the inventory first.
           - B(Operation argument:) applies to one run.
         type: str
         required: true
@@ -734,7 +734,7 @@ argument_specs:
     options:
       cistern_target:
         description:
-          - The deployment whose passwords to rotate. Set the new passwords in the inventory first.
+          - The deployment whose passwords to rotate, or several separated by commas. Set the new passwords in the inventory first.
           - B(Operation argument:) applies to one run.
         type: str
         required: true

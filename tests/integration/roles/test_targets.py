@@ -153,3 +153,27 @@ def test_citus_role_accepts_the_cistern_target_variable_when_a_restore_includes_
     include["ansible.builtin.include_role"]["name"] = "cistern.core.citus"
     play = {"hosts": "citus", "gather_facts": False, "tasks": [include]}
     assert_accepted(run([play], CITUS, cistern_target="chat", cistern_firewall=True))
+
+
+FOLLOWING = {"redis_external_primary": {"host": "192.0.2.1", "password": PASSWORD}}
+OPERATIONS = {
+    "redis_restart": {},
+    "redis_upgrade": {"redis_version": "8.0"},
+    "redis_promote": FOLLOWING,
+    "redis_rotate": {},
+    "redis_remove": {"cistern_confirm": "feed"},
+}
+
+
+@pytest.mark.parametrize("playbook", OPERATIONS)
+def test_playbook_neither_contacts_nor_validates_another_deployment(run, playbook):
+    hosts = {**REDIS["redis"]["hosts"], "broken1": {"redis_deployment": "broken", "redis_config": {"maxmemory": "x"}}}
+    output = run(playbook, {"redis": {**REDIS["redis"], "hosts": hosts}}, cistern_target="feed", **OPERATIONS[playbook])
+    assert "127.0.10.1" in output and "127.0.9.1" not in output and "broken1" not in output, output
+
+
+@pytest.mark.parametrize("entry_point", ["restart", "upgrade"])
+def test_role_skips_other_deployments_and_leaves_their_hosts_in_the_play(run, entry_point):
+    tasks = [import_role("redis", entry_point, cistern_target="feed"), {"debug": {"msg": "{{ inventory_hostname }}!"}}]
+    output = run([{"hosts": "redis", "gather_facts": False, "tasks": tasks}], REDIS, redis_version="8.0")
+    assert "127.0.10.1" in output and "127.0.9.1" not in output and "cache1!" in output, output

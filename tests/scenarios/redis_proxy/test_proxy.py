@@ -189,7 +189,8 @@ def test_prometheus_alerts_on_a_stopped_proxy_and_on_one_without_a_primary(playb
 
 
 def test_rotation_reloads_the_proxy(playbook, proxied):
-    playbook.run({"cistern_target": "cache", "redis_rotate_grace_seconds": 0, **NEW_PASSWORDS}, name="redis_rotate")
+    rotation = {"cistern_target": "cache,queue", "redis_rotate_grace_seconds": 0}
+    playbook.run({**rotation, **NEW_PASSWORDS}, name="redis_rotate")
     proxied.password = NEW_PASSWORDS["redis_password"]
     assert proxied.find_server() and proxied.find_server(QUEUE_PORT)
 

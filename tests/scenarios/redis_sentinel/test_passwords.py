@@ -56,7 +56,7 @@ def test_env_file_contains_sentinel_connection_settings(playbook, cache, app_hos
 def test_password_rotation_causes_no_failed_client_logins(playbook, all_instances, sentinels, app_hosts):
     instance = all_instances["redis1"]
     old = {name: instance.vars[name] for name in NEW}
-    rotation, grace_period = {"cistern_target": "cache"}, {"redis_rotate_grace_seconds": 9}
+    rotation, grace_period = {"cistern_target": "cache,sessions"}, {"redis_rotate_grace_seconds": 9}
 
     def rotate(variables, fails=False):
         return playbook.run(rotation | variables, WITH_SESSIONS_APP, fails=fails, name="redis_rotate")

@@ -30,6 +30,13 @@ def load(text):
 
 # Text
 
+
+def test_frozen_key_keeps_its_value_unless_the_file_lacks_it():
+    before = edit.update("", "A='old a'\nB=old").text
+    after = edit.update(before, edit.keep_values(before, "A=new\nB=new\nC=new", ["A", "C"]))
+    assert (load(after.text), after.changed) == ({"A": "old a", "B": "new", "C": "new"}, ["B"])
+
+
 PIECES = ["A", "B", "export", " ", "\t", "=", "=", "'", '"', "\\", "#", "\n", "\n", "\r\n", "\r", "ü", "\x0b", "x y"]
 TEXTS = st.lists(st.sampled_from([*PIECES, "A=1\n", "B='", 'A="']), max_size=12).map("".join)
 

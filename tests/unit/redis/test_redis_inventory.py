@@ -349,24 +349,22 @@ def test_operation_target_must_be_a_known_deployment_in_a_supported_mode(value, 
     [
         ("abcdwxy", ""),
         # The play excludes the target deployment, for example with --limit on the application host.
-        ("", "xabwc"),
-        ("x", "abwc"),
-        # The Sentinel on w would get the new password of `other`, but its servers would not.
-        ("abwx", "c"),
+        ("", "xabw"),
+        ("x", "abw"),
         ("abcx", "w"),
         ("abcw", "x"),
-        # Unrelated deployments can be left out.
-        ("abcwx", ""),
-        ("abcwxy", "d"),
+        # Other deployments can be left out, even if they share a Sentinel.
+        ("abwx", ""),
+        ("abcwxy", ""),
     ],
 )
-def test_password_rotation_requires_all_hosts_that_share_the_password(playing, missing):
+def test_password_rotation_requires_all_hosts_of_its_target(playing, missing):
     declared = {
         each.name: each for each in (describe("cache", "ab", "w"), describe("other", "c", "w"), describe("single", "d"))
     }
     target_errors = list(
         target_checks.check_password_rotation_includes_all_hosts(
-            "cache", declared, {"x": ["cache"], "y": ["single"]}, [*playing]
+            ["cache"], declared, {"x": ["cache"], "y": ["single"]}, [*playing]
         )
     )
     assert target_errors == ([Message("REDIS_ROTATION_PARTIAL", "--limit", ", ".join(missing))] if missing else [])

@@ -1,7 +1,7 @@
 """The checks before a Redis upgrade, the choice of its hosts, and the statement about rollback."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployments, host_selection, upgrade
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.result import Upgrade
 from messages import Message
 from redis_specs import build_observation, build_spec, split_findings
@@ -82,11 +82,3 @@ def test_rollback_statement_names_an_upgraded_primary(role, count):
 def test_upgrade_request_needs_a_version_and_restarts(variables, errors):
     spec = build_spec({"a": variables, "z": {"redis_deployment": "other", "redis_version": ""}}, **USUAL)
     assert list(upgrade.validate_upgrade_request(spec, "cache")) == errors
-
-
-def test_upgrade_includes_sentinels_and_deployments_on_the_same_machines():
-    feed = {"redis_mode": "standalone", "redis_deployment": "feed"}
-    hosts = {"a": {}, "b": {}, "shared": {**feed, "ansible_host": "a"}, "feed2": feed}
-    spec = build_spec({**hosts, "unrelated": {**feed, "redis_deployment": "other"}}, {"sentinel1": {}}, **USUAL)
-    selected = host_selection.select_hosts_to_upgrade(spec, deployments.build_deployments(spec), "cache")
-    assert selected == {"a", "b", "shared", "feed2", "sentinel1"}

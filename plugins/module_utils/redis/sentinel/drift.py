@@ -10,7 +10,7 @@ from .. import acl, data_files, proxy
 from ..connection import Link, WrongPassword
 from . import conf, logins, observe
 from .health import check_sentinel
-from .plan import find_members_not_in_inventory, plan_sentinel_changes
+from .plan import affects_clients, find_members_not_in_inventory, plan_sentinel_changes
 from .results import MonitorSummary, SentinelReport, SentinelSummary
 from .spec import MonitoredDeployment, RetiredMonitor, SentinelSpec
 from .state import LocalSentinelState
@@ -48,6 +48,7 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
     return SentinelReport(
         differs=bool(planned or state.blocked or old_ca or may_reset),
         differences=safety.describe_steps(planned),
+        affects_clients=state.is_running and any(map(affects_clients, planned)),
         notes=list_operator_warnings(spec, state),
         health=check_sentinel(spec, state),
         certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),

@@ -397,3 +397,10 @@ def revokes_password(step: SentinelStep) -> bool:
     if isinstance(step, steps.Restart):
         return any(reason.name == PASSWORD for reason in step.reasons)
     return isinstance(step, steps.RemoveOldPasswords)
+
+
+def affects_clients(step: SentinelStep) -> bool:
+    """Whether a step changes how the Sentinel's clients connect or log in."""
+    if isinstance(step, steps.Restart):
+        return any(reason.name in (PASSWORD, "port", "tls-port", "bind") for reason in step.reasons)
+    return isinstance(step, (steps.AddPassword, steps.RestrictClients, steps.RemoveOldPasswords))

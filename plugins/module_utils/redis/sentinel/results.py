@@ -48,6 +48,8 @@ class SentinelReport:
     differs: bool = True
     # The planned steps, or the reason why they cannot be planned. Contains no secrets.
     differences: list[str] = field(default_factory=list)
+    # Whether a planned step changes how clients connect or log in, whichever deployment they use.
+    affects_clients: bool = False
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)

@@ -26,7 +26,7 @@
 - name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: ../lock.yml
   vars:
-    __redis_lock_targets: "{{ __redis_check.leaving.instances | list + __redis_check.sentinels | intersect(ansible_play_hosts_all) }}"
+    __redis_lock_targets: "{{ __redis_check.leaving.instances | list + __redis_remaining_sentinels | intersect(ansible_play_hosts_all) }}"
 
 - name: Check that the Sentinels to be stopped monitor no other primaries
   cistern.core.redis_remove:
@@ -110,14 +110,14 @@
       cistern.core.redis_sentinel:
         phase: change
         sentinel: "{{ __redis_sentinel }}"
-      when: inventory_hostname in __redis_check.sentinels
+      when: inventory_hostname in __redis_remaining_sentinels
 
     - name: Run SENTINEL RESET on one Sentinel at a time to forget the removed members
       ansible.builtin.include_tasks: ../sentinel_phase.yml
-      loop: "{{ ['forget'] | product(__redis_check.sentinels) | list }}"
+      loop: "{{ ['forget'] | product(__redis_remaining_sentinels) | list }}"
       loop_control:
         loop_var: __redis_phase_and_host
-      when: inventory_hostname in __redis_check.sentinels
+      when: inventory_hostname in __redis_remaining_sentinels
 
 - name: Record that the proxies can drop the removed servers
   ansible.builtin.set_fact:

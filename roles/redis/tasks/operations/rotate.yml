@@ -1,13 +1,12 @@
 ---
-# The first part of cistern.core.redis_rotate: each server accepts both passwords and uses the new one. This covers every server
-# whose passwords differ from the inventory, because the playbook ends with redis.yml.
+# The first part of cistern.core.redis_rotate: each server accepts both passwords and uses the new one.
 
 - name: Validate the variables
   ansible.builtin.import_tasks: ../validate.yml
   vars: {__cistern_operation: redis_rotate}
   tags: [always]
 
-- name: Require all hosts to be reachable
+- name: Require all hosts of the target to be reachable
   ansible.builtin.import_tasks: reach.yml
   vars: {__redis_requires_all_hosts: true}
 
@@ -26,13 +25,13 @@
       {{ __redis_sentinel_certificates.reason }}. Restore the previous passwords, run
       cistern.core.redis, and then change them. Nothing was changed.
     quiet: true
-  when: inventory_hostname in __redis_check.sentinels
+  when: inventory_hostname in __redis_check.scope.sentinels
   tags: [redis, redis_rotate]
 
 - name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: ../lock.yml
   vars:
-    __redis_lock_targets: "{{ [cistern_target | default('')] + __redis_plan.selected.hosts }}"
+    __redis_lock_targets: "{{ __redis_check.scope.deployments + __redis_plan.selected.hosts }}"
 
 - name: Add the new passwords to the instances
   cistern.core.redis_password:
@@ -44,7 +43,7 @@
     default_user: "{{ redis_default_user | bool }}"
     users: "{{ __redis_instance.users }}"
   register: __redis_rotated
-  when: inventory_hostname in __redis_check.instances
+  when: inventory_hostname in __redis_check.scope.instances
   tags: [redis, redis_rotate]
 
 # All instances accept the new password by now, so no replica is rejected.
@@ -66,7 +65,7 @@
     sentinel: "{{ __redis_sentinel }}"
   register: __redis_sentinel_rotated
   when:
-    - inventory_hostname in __redis_check.sentinels
+    - inventory_hostname in __redis_check.scope.sentinels
     - __redis_sentinel_rollout.differs
   tags: [redis, redis_rotate]
 

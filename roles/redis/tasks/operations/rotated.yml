@@ -39,7 +39,9 @@
     grace_seconds: "{{ __redis_rotation.grace_seconds }}"
     restarted: "{{ __redis_rotation.has_restarted_applications }}"
   register: __redis_waited
-  when: __redis_rotation_has_clients
+  when:
+    - __redis_rotation_has_clients
+    - inventory_hostname in __redis_check.scope.instances
   tags: [redis, redis_rotate]
 
 - name: Report connections that still use an old password

@@ -1,6 +1,5 @@
 ---
-# The tasks of cistern.core.redis_upgrade. For this operation, redis_check selects only the hosts of the deployment in
-# cistern_target, and of the deployments that share their packages.
+# The tasks of cistern.core.redis_upgrade. redis_check confines the role to the deployments in cistern_target.
 
 - name: Provision the deployment with the new version
   ansible.builtin.import_tasks: ../main.yml

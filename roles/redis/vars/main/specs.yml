@@ -42,6 +42,8 @@ __redis_switchover: "{{ lookup('cistern.core.spec', 'redis.switchover') }}"
 __redis_promotion: "{{ lookup('cistern.core.spec', 'redis.promotion') }}"
 # The options and conditions of operations/remove.yml
 __redis_removal: "{{ lookup('cistern.core.spec', 'redis.removal') }}"
+# The hosts whose Sentinel has monitored the removed servers, and keeps running
+__redis_remaining_sentinels: "{{ __redis_check.scope.sentinels | select('in', __redis_check.sentinels) | list }}"
 # The options and conditions of operations/uninstall.yml, from plugins/plugin_utils/model/redis_uninstall.py
 __redis_uninstall: "{{ lookup('cistern.core.spec', 'redis_uninstall.plan') }}"
 # The input of __cistern_leaving, with which other roles read the inventory without the removed servers
