@@ -38,7 +38,7 @@ def uninstall(tmp_path):
             "run_once": True,
             "become": False,
         }
-        preflight, removal, *_rest = yaml.safe_load((ROOT / "playbooks/redis_remove.yml").read_text())
+        preflight, _selection, removal, *_rest = yaml.safe_load((ROOT / "playbooks/redis_remove.yml").read_text())
         preflight["ansible.builtin.import_playbook"] = f"{ROOT}/playbooks/plays/preflight.yml"
         playbook = [preflight, {**removal, "tasks": [{"block": removal["tasks"], "always": [save]}]}]
         (tmp_path / "play.json").write_text(json.dumps(playbook))
