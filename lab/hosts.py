@@ -12,6 +12,7 @@ Required inventory variables: lab_network, lab_subnet and ansible_host. Optional
     lab_os_release       a file in lab/os-release that replaces the host's os-release, to simulate another system
     lab_memory           memory limit, such as 512m
     lab_keeps_bytecode   cache the bytecode of Ansible modules; see lab/bytecode.py
+    lab_shared_dir       a directory that all hosts with this variable share, like a network mount
 
 Inventory hosts with the same address share one container, named cistern-<lab_network>-<first host name>.
 """
@@ -70,7 +71,7 @@ def select_suite(host_vars):
 
 
 def read_inventory(path):
-    """Return (network, subnet, [{name, names, address, suite, os_release, memory, keeps_bytecode}])."""
+    """Return (network, subnet, [{name, names, address, suite, os_release, memory, keeps_bytecode, ...}])."""
     tool = shutil.which("ansible-inventory", path=f"{sys.prefix}/bin:{LAB.parent}/.venv/bin:{os.environ['PATH']}")
     if not tool:
         raise LabError("ansible-inventory is not installed. Run `make setup-lab`.")
@@ -96,6 +97,7 @@ def read_inventory(path):
                 "os_release": variables.get("lab_os_release", ""),
                 "memory": variables.get("lab_memory", ""),
                 "keeps_bytecode": variables.get("lab_keeps_bytecode", False),
+                "shared_dir": variables.get("lab_shared_dir", ""),
             }
         )
     return variables["lab_network"], variables["lab_subnet"], machines
@@ -134,6 +136,8 @@ def start_container(machine, network, existing):
     options += ["--label", f"cistern.network={network}", "--label", f"cistern.recipe={recipe}"]
     if machine["memory"]:
         options += ["--memory", machine["memory"]]
+    if machine["shared_dir"]:
+        options += ["--volume", f"cistern-{network}:{machine['shared_dir']}"]
     run_podman("create", *options, machine["image"], "/sbin/init")
     if machine["os_release"]:
         run_podman("cp", LAB / "os-release" / machine["os_release"], f"{machine['name']}:/usr/lib/os-release")
@@ -233,6 +237,7 @@ def remove_hosts(path, images):
     for name in networks:
         if network in (None, name.removeprefix("cistern-")):
             run_podman("network", "rm", name)
+            run_podman("volume", "rm", "--force", name)
     if images:
         listed = run_podman("images", "--quiet", "--filter", "reference=localhost/cistern-lab").split()
         if listed:

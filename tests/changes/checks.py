@@ -1,0 +1,323 @@
+"""Run a step under writes, and apply the checks that follow every step."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import json
+import re
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+import users
+from doctor_run import RELAXED_THRESHOLDS
+from promises import Effect
+from stack import DELETE, REVERT, Machine, Run, Snapshot, Stack
+from table import Step
+from users import User
+
+# The unrelated deployment has this change pending during each operation.
+PENDING = {"other/other1": {"redis_host_config": {"hz": 77, "databases": 7}}}
+BYSTANDER = "redis-other"
+# A reload of the proxy closes connections, so one attempt can fail. The next one reconnects.
+TOLERATED_FAILURES = 2
+SETTLE_SECONDS = 180
+# Facts that the servers change by themselves, or that depend on which one is the primary.
+VOLATILE = re.compile(
+    r": (replicaof|slaveof)\b"
+    r"|: sentinel (monitor|known-\w+|\w+-epoch) "
+    r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
+    r"|^\S+ listener 127\.0\.0\.11:"
+)
+SERVER_START = re.compile(r"\[\w*RESTART\w*\]")
+UNSCRAPED = '{__name__=~"up|redis_up|pg_up"} == 0 or timestamp(up) < %d'
+QUERY = """python3 - <<'QUERY'
+import urllib.parse, urllib.request
+print(urllib.request.urlopen("http://%s/api/v1/query", urllib.parse.urlencode({"query": %r}).encode()).read().decode())
+QUERY"""
+
+
+class Broken(AssertionError):
+    """A step has failed the common checks. The message starts each problem with the name of its check."""
+
+
+def settle(find_problems: Callable[[], list[str]], seconds: int = SETTLE_SECONDS) -> list[str]:
+    """Wait until there are no problems. Return those that remain after `seconds`."""
+    deadline = time.monotonic() + seconds
+    while (problems := find_problems()) and time.monotonic() < deadline:
+        time.sleep(1)
+    return problems
+
+
+def list_differences(before: Snapshot, after: Snapshot) -> list[str]:
+    differences = [f"- {fact}" for fact in before.facts - after.facts if not VOLATILE.search(fact)]
+    differences += [f"+ {fact}" for fact in after.facts - before.facts if not VOLATILE.search(fact)]
+    return sorted(differences, key=lambda line: line[2:])
+
+
+def list_restarted(before: Snapshot, after: Snapshot) -> list[str]:
+    return sorted(server for server, start in before.starts.items() if after.starts.get(server, start) != start)
+
+
+def check_refusal(step: Step, old: dict, new: dict, done: Run) -> Iterator[str]:
+    if done.code == 0:
+        yield "effect: the run accepted the change"
+        return
+    for variable in (key for key in step.edits if "/" not in key):
+        values = [] if "password" in variable else [old[variable], new[variable]]
+        for word in [variable, *(value for value in values if type(value) in (str, int) and "{" not in str(value))]:
+            if str(word) not in done.failure:
+                yield f"effect: the refusal does not name {word}: {done.failure}"
+
+
+def check_effect(step: Step, shows: list[str], before: Snapshot, after: Snapshot) -> Iterator[str]:
+    if step.effect != Effect.RESTART and (restarted := list_restarted(before, after)):
+        yield f"effect: restarted {restarted}"
+    if step.effect.is_refused:
+        yield from (f"effect: the refused run changed {line}" for line in list_differences(before, after))
+    for text in shows:
+        if not any(text in fact for fact in after.facts):
+            yield f"effect: no machine shows {text!r}"
+        elif all(fact in before.facts for fact in after.facts if text in fact):
+            yield f"effect: {text!r} was already there, so the table's row proves nothing"
+
+
+def check_prediction(predicted: Run, done: Run, restarted: list[str]) -> Iterator[str]:
+    if bool(predicted.code) != bool(done.code):
+        yield f"check mode: exit code {predicted.code}, but the run's was {done.code}: {predicted.failure}"
+    elif predicted.changed_hosts != done.changed_hosts:
+        hosts = sorted(predicted.changed_hosts), sorted(done.changed_hosts)
+        yield f"check mode: predicted changes on {hosts[0]}, but the run changed {hosts[1]}"
+    if restarted and not any(map(SERVER_START.search, predicted.steps)):
+        yield f"check mode: did not predict the restart of {restarted}"
+
+
+def check_bystander(before: Snapshot, after: Snapshot) -> Iterator[str]:
+    yield from (f"target: restarted {server}" for server in list_restarted(before, after) if BYSTANDER in server)
+    own = re.compile(rf"\S+ \S+ \w+ \S*({BYSTANDER}|redis-server@other)")
+    yield from (f"target: changed {line}" for line in list_differences(before, after) if own.match(line))
+
+
+def check_revert(earlier: Snapshot, after: Snapshot, reports: str) -> Iterator[str]:
+    """A difference is in order if a note or warning names its file, unit, listener or user."""
+    for line in list_differences(earlier, after):
+        kind, subject, detail = re.match(r"\S+ \S+ (\w+) (\S+): (.*)", line).groups()
+        if (detail if kind == "user" else subject) not in reports:
+            yield f"revert: {line[:200]}"
+
+
+def start_jobs(machine: Machine, service: str, job: str) -> list[dict]:
+    """Run a backup job for each of a machine's servers as its timer would, and return the results."""
+    script = f"""for state in $(ls -d /var/lib/cistern/{service}-backup/*/ 2> /dev/null); do
+        unit=cistern-{service}-backup-$(basename $state)@{job}
+        systemctl cat $unit > /dev/null 2>&1 || continue
+        systemctl start $unit 2> /dev/null; tr -d '\\n' < $state/{job}.json; echo
+    done"""
+    return [json.loads(line) for line in machine.run(script).splitlines()]
+
+
+def check_redis_backup(stack: Stack, after: Snapshot) -> Iterator[str]:
+    def list_snapshots() -> set[str]:
+        return set(stack.app.run("ls /home/ops/*/snapshots/*; true 2> /dev/null").split())
+
+    earlier = list_snapshots()
+    with ThreadPoolExecutor() as pool:
+        results = pool.map(lambda machine: start_jobs(machine, "redis", "take"), stack.list_used_machines())
+    yield from (f"backup: {result}" for each in results for result in each if not result["ok"])
+    shards = 3 if stack.name == "cluster" else 1
+    if len(list_snapshots() - earlier) < shards:
+        yield f"backup: the scheduled jobs stored fewer than {shards} snapshots"
+
+
+def check_citus_backup(stack: Stack, after: Snapshot) -> Iterator[str]:
+    coordinator = next(each for each in stack.machines.values() if after.roles[f"{each.name} postgresql"] == "primary")
+    prefix = f"{coordinator.name} postgresql server: group "
+    groups = sorted(fact.removeprefix(prefix) for fact in after.facts if fact.startswith(prefix))
+    [listing] = start_jobs(coordinator, "citus", "list")
+    covered = sorted(listing["points"][0]["nodes"]) if listing.get("points") else []
+    if covered != groups:
+        yield f"backup: the latest restore point covers the groups {covered}, but the cluster has {groups}"
+    yield from (f"backup: {result}" for result in start_jobs(coordinator, "citus", "point") if not result["ok"])
+
+
+def check_doctor(stack: Stack, are_users_writing: bool) -> Iterator[str]:
+    path = stack.directory / "doctor.json"
+    path.unlink(missing_ok=True)
+    done = stack.run("doctor", "-e", json.dumps({"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS}))
+    if not path.exists():
+        yield f"doctor: {done.failure}"
+        return
+    critical = [each for each in json.loads(path.read_text())["findings"] if each["severity"] == "critical"]
+    if bool(critical) == are_users_writing:
+        yield f"doctor: {critical or 'reports no critical finding, although a user cannot write'}"
+
+
+def check_scrapes(stack: Stack, since: float) -> list[str]:
+    """Prometheus must reach every exporter, and each exporter its server, after the Unix time `since`."""
+    address = f"{stack.get('monitoring_bind')}:{stack.get('monitoring_prometheus_port')}"
+
+    def find_problems() -> list[str]:
+        reply = json.loads(stack.app.run(QUERY % (address, UNSCRAPED % since)))
+        return [f"monitoring: {each['metric']} is down" for each in reply["data"]["result"]]
+
+    return settle(find_problems, 60)
+
+
+@dataclasses.dataclass
+class Session:
+    """A stack, and everything that its users have written.
+
+    `snapshots` has the first state that each inventory led to. `excused` are the periods (monotonic times) in which a
+    fault may lose acknowledged writes.
+    """
+
+    stack: Stack
+    workloads: list[User] = dataclasses.field(default_factory=list)
+    snapshots: dict[str, Snapshot] = dataclasses.field(default_factory=dict)
+    excused: list[tuple[float, float]] = dataclasses.field(default_factory=list)
+    reports: str = ""
+
+    @classmethod
+    def provision(cls, stack: Stack) -> Session:
+        stack.provision()
+        if stack.name == "citus":
+            users.create_table(stack)
+            for playbook in ("", "citus_backup"):
+                done = stack.run(playbook)
+                assert done.code == 0, done.failure
+        return cls(stack, snapshots={"{}": stack.take_snapshot()})
+
+    @contextlib.contextmanager
+    def write(self, login: users.Login) -> Iterator[User]:
+        with users.connect(self.stack, login) as user, user.load:
+            self.workloads.append(user)
+            yield user
+
+    @contextlib.contextmanager
+    def write_as_both_users(self) -> Iterator[list[User]]:
+        with contextlib.ExitStack() as workloads:
+            both = [workloads.enter_context(self.write(login)) for login in users.list_logins(self.stack)]
+            raise_if_any(self.check_writing(both))
+            yield both
+
+    def check_writing(self, both: list[User]) -> list[str]:
+        since = time.monotonic()
+
+        def find_problems() -> list[str]:
+            blocked = [user for user in both if not users.is_writing(user, since)]
+            return [f"users: {user.login} cannot write: {user.list_failures()[-1:]}" for user in blocked]
+
+        return settle(find_problems, users.RECOVERY_SECONDS)
+
+    def check_data(self, reader: User) -> Iterator[str]:
+        try:
+            lost = [at for workload in self.workloads for at in reader.find_lost(workload)]
+        except users.CLIENT_ERRORS as error:
+            yield f"users: {reader.login} cannot read: {error!r}"
+            return
+        if lost := [at for at in lost if not any(begin <= at <= end for begin, end in self.excused)]:
+            yield f"data: {len(lost)} acknowledged writes are lost"
+
+    def check_users(self, both: list[User]) -> list[str]:
+        """A user whose settings the step has changed connects with the new ones, and finds all earlier writes."""
+        with contextlib.ExitStack() as workloads:
+            try:
+                current = [
+                    user if user.login == login else workloads.enter_context(self.write(login))
+                    for user, login in zip(both, users.list_logins(self.stack))
+                ]
+            except TimeoutError as error:
+                return [f"users: cannot write with the new settings: {error}"]
+            return self.check_writing(current) or [problem for user in current for problem in self.check_data(user)]
+
+    def check_health(self, both: list[User], after: Snapshot) -> list[str]:
+        """Apply the checks that also follow a fault."""
+        stack, since = self.stack, time.time()
+        problems = self.check_users(both)
+        problems += check_doctor(stack, not any(problem.startswith("users:") for problem in problems))
+        problems += [f"units: {unit} has failed" for unit in after.failed]
+        if stack.name == "citus" and stack.get("citus_backup"):
+            problems += check_citus_backup(stack, after)
+        if stack.name != "citus" and stack.get("redis_backup"):
+            problems += check_redis_backup(stack, after)
+        return problems + (check_scrapes(stack, since) if stack.get("cistern_monitoring") else [])
+
+    def take_step(self, step: Step, interrupt: Callable[[Stack], None] | None = None) -> list[User]:
+        """Return the workloads of the users whose settings have not changed. Raises Broken.
+
+        `interrupt` starts the step's run and interrupts it. The step then repeats the run.
+        """
+        stack = self.stack
+        print(f"  {describe(step)}", flush=True)
+        if step.prepare:
+            stack.app.run(stack.expand(step.prepare))
+        with self.write_as_both_users() as both:
+            before = stack.take_snapshot()
+            if step.effect.is_refused:
+                problems = self._run_refused(step)
+            else:
+                problems = self._run_operation(step) if step.operation else self._run_routine(step, interrupt)
+            after = stack.take_snapshot()
+            problems += [*check_effect(step, stack.expand(step.shows), before, after), *check_bystander(before, after)]
+            unchanged = [user for user in both if user.login in users.list_logins(stack)]
+            for user in unchanged if step.effect != Effect.RESTART and not step.operation else []:
+                if (count := users.count_longest_outage(user)) > TOLERATED_FAILURES:
+                    problems.append(f"users: {user.login} failed {count} times in a row: {user.list_failures()[-1]}")
+            # The hosts of a refused change are as they were at the last full check.
+            problems += self.check_health(both, after) if problems or not step.effect.is_refused else []
+        if not step.operation:
+            earlier = self.snapshots.setdefault(json.dumps(stack.edits, sort_keys=True), after)
+            problems += check_revert(earlier, after, self.reports)
+        raise_if_any(problems)
+        return unchanged
+
+    def _predict_and_run(self, playbook: str = "", *options: str, may_fail: bool = False) -> tuple[Run, list[str]]:
+        stack = self.stack
+        before = stack.take_snapshot()
+        predicted = stack.run(playbook, "--check", *options)
+        problems = [f"check mode: changed {line}" for line in list_differences(before, stack.take_snapshot())]
+        done = stack.run(playbook, *options)
+        problems += check_prediction(predicted, done, list_restarted(before, stack.take_snapshot()))
+        if done.code and not may_fail:
+            problems.append(f"effect: the run failed: {done.failure}")
+        self.reports += "\n".join(re.findall(r".*(?:note:|warning:|\[WARNING\]).*", done.output))
+        return done, problems
+
+    def _run_routine(self, step: Step, interrupt: Callable[[Stack], None] | None) -> list[str]:
+        self.stack.edit(step.edits)
+        if interrupt:
+            interrupt(self.stack)
+        problems = [problem for _ in range(step.runs) for problem in self._predict_and_run()[1]]
+        again = self.stack.run("", "--check")
+        if again.code or again.changed_hosts:
+            problems.append(f"check mode: reports changes after the run: {again.steps or again.failure}")
+        return problems
+
+    def _run_operation(self, step: Step) -> list[str]:
+        self.stack.edit({**step.edits, **PENDING})
+        problems = self._predict_and_run(step.operation, "-e", json.dumps(step.arguments))[1]
+        self.stack.edit(dict.fromkeys(PENDING, REVERT))
+        return problems
+
+    def _run_refused(self, step: Step) -> list[str]:
+        """The remedy of every refusal includes restoring the previous value, which the next step relies on."""
+        stack, variables = self.stack, [key for key in step.edits if "/" not in key]
+        previous = {key: stack.edits.get(key, REVERT) for key in step.edits}
+        old = {variable: stack.get(variable) for variable in variables}
+        stack.edit(step.edits)
+        new = {variable: stack.get(variable) for variable in variables}
+        done, problems = self._predict_and_run(may_fail=True)
+        if done.code:
+            stack.edit(previous)
+        return [*problems, *check_refusal(step, old, new, done)]
+
+
+def describe(step: Step) -> str:
+    words = [f"{key}={value}" if value in (DELETE, REVERT) else key for key, value in step.edits.items()]
+    return " ".join(filter(None, [step.operation, *words, f"({'refused' if step.effect.is_refused else step.effect.name.lower()})"]))
+
+
+def raise_if_any(problems: list[str]) -> None:
+    if problems:
+        raise Broken("\n".join(problems[:60]))

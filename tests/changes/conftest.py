@@ -1,0 +1,10 @@
+"""The stage `changes` creates the hosts of one stack at a time, and removes them afterwards."""
+
+from pathlib import Path
+
+from promises import ROOT
+
+
+def pytest_addoption(parser):
+    parser.addoption("--collection", type=Path, default=ROOT, help="the checkout from which to build the collection")
+    parser.addoption("--keep", action="store_true", help="keep the hosts, and do not split a batch that fails")

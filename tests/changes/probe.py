@@ -1,0 +1,120 @@
+"""Print the state of a machine as JSON. Runs as root on the machine, and uses none of the collection's code.
+
+facts     lines of the form `kind subject: detail`
+starts    {server: a value that changes when it restarts}
+roles     {server: "primary", "replica" (streaming) or "syncing"}, for the servers that respond
+failed    the failed units
+"""
+
+import glob
+import json
+import os
+import pwd
+import re
+import shlex
+import subprocess
+from pathlib import Path
+
+OWN_FILE = re.compile(r"cistern|^/etc/(redis|postgresql|patroni|systemd/system)/|^/srv/shop|^/opt/")
+OWN_UNIT = re.compile(r"cistern|redis|postgres|patroni|etcd|prometheus|haproxy|pgbouncer")
+QUERY = """
+SELECT 'setting ' || name || ' ' || current_setting(name) FROM pg_settings WHERE source NOT IN ('default', 'client')
+UNION ALL SELECT 'role ' || rolname || ' login=' || rolcanlogin FROM pg_roles
+UNION ALL SELECT 'extension ' || extname FROM pg_extension
+UNION ALL SELECT 'table ' || logicalrelid::text FROM pg_dist_partition
+UNION ALL SELECT 'group ' || groupid FROM pg_dist_node WHERE noderole = 'primary'
+"""
+STATUS = """
+SELECT pg_postmaster_start_time(), CASE WHEN NOT pg_is_in_recovery() THEN 'primary'
+    WHEN EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming') THEN 'replica' ELSE 'syncing' END,
+    (SELECT datname FROM pg_database WHERE NOT datistemplate ORDER BY datname = 'postgres' LIMIT 1)
+"""
+facts, starts, roles = [], {}, {}
+
+
+def run(*command):
+    try:
+        return subprocess.run(command, capture_output=True, text=True, cwd="/").stdout.splitlines()
+    except FileNotFoundError:
+        return []
+
+
+def add(kind, subject, details):
+    facts.extend(f"{kind} {subject}: {detail.strip()}" for detail in details if detail.strip())
+
+
+def read_files():
+    for top in ("/etc", "/srv", "/opt"):
+        for directory, children, names in os.walk(top):
+            children[:] = [child for child in children if child not in ("shared", "archive", "alternatives")]
+            for path in (Path(directory, name) for name in names):
+                if path.is_symlink():
+                    add("link", path, [os.readlink(path)] if OWN_UNIT.search(path.name) else [])
+                    continue
+                text = path.read_text(errors="replace")
+                if OWN_FILE.search(str(path)) or "Written by Cistern" in text[:500] or "/prometheus/" in str(path):
+                    add("file", path, [f"{path.owner()}:{path.group()} {path.stat().st_mode & 0o7777:o}"])
+                    if path.name == "server.crt":
+                        add("line", path, run("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", path))
+                    elif "-----BEGIN" not in text and "/dashboards/" not in str(path):
+                        add("line", path, text.splitlines())
+
+
+def read_redis(path):
+    import redis
+
+    conf = {words[0]: words[1:] for words in (shlex.split(line, True) for line in open(path)) if words}
+    options = {"host": conf["bind"][0], "port": int(conf.get("port", [6379])[0]), "socket_timeout": 10}
+    if not options["port"]:
+        options.update(port=int(conf["tls-port"][0]), ssl=True, ssl_cert_reqs=None)
+        options.update(ssl_certfile=conf["tls-cert-file"][0], ssl_keyfile=conf["tls-key-file"][0])
+    name = Path(path).stem
+    for user in ("default", "cistern-admin"):
+        client = redis.Redis(**options, username=user, password=conf["requirepass"][0], decode_responses=True)
+        try:
+            info = client.info()
+            add("redis", name, [f"{key} {value}" for key, value in client.config_get().items()] + client.acl_list())
+        except redis.RedisError:
+            continue
+        starts[name] = info["run_id"]
+        roles[name] = {None: "primary", "up": "replica"}.get(info.get("master_link_status"), "syncing")
+        return
+
+
+def read_postgresql(port):
+    psql = ("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-p", port)
+    for line in run(*psql, "-c", STATUS):
+        starts["postgresql"], roles["postgresql"], database = line.split("|")
+        add("postgresql", "server", run(*psql, "-d", database, "-c", QUERY))
+
+
+def read_system():
+    """Return the failed units."""
+    units = [line.split() for line in run("systemctl", "list-units", "--plain", "--no-legend", "--all")]
+    for name, _, state, detail, *_ in units:
+        if OWN_UNIT.search(name) and state == "active" and name.endswith((".service", ".timer")):
+            add("unit", name, ["active" if name.endswith(".timer") else detail])
+    for address in (line.split()[3] for line in run("ss", "--listening", "--tcp", "--numeric", "--no-header")):
+        add("listener", address, ["open"])
+    add("user", "system", [user.pw_name for user in pwd.getpwall()])
+    add("firewall", "rules", run("nft", "--stateless", "list", "ruleset"))
+    add("package", "held", [line.split()[0] for line in run("dpkg", "--get-selections") if line.endswith("hold")])
+    return [unit[0] for unit in units if unit[2] == "failed" and OWN_UNIT.search(unit[0])]
+
+
+def main():
+    read_files()
+    for path in glob.glob("/etc/redis/redis*.conf"):
+        if "Written by Cistern" in Path(path).read_text():
+            read_redis(path)
+    for pid in run("pidof", "redis-sentinel"):
+        starts["sentinel"] = pid
+    for path in glob.glob("/var/lib/postgresql/*/*/postmaster.pid"):
+        read_postgresql(Path(path).read_text().splitlines()[3])
+    for path in glob.glob("/var/lib/postgresql/*/*/patroni.dynamic.json"):
+        add("patroni", "configuration", [f"{key} {value}" for key, value in json.loads(Path(path).read_text()).items()])
+    failed = read_system()
+    print(json.dumps({"facts": facts, "starts": starts, "roles": roles, "failed": failed}))
+
+
+main()

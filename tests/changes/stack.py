@@ -1,0 +1,217 @@
+"""The hosts of one stack, and the separate Ansible project whose inventory the steps edit."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import dataclasses
+import functools
+import json
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Iterator, Mapping
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+import faults
+import yaml
+from deep_merge import deep_merge
+from projects import Project
+from promises import ROOT, get_promise
+
+HERE = Path(__file__).parent
+NETWORKS = {"standalone": "10.213.81", "sentinel": "10.213.82", "cluster": "10.213.83", "citus": "10.213.84"}
+# The last part of each machine's address. Steps add the spare machine to the inventory.
+APP, SPARE = 21, 15
+# The group whose variables the steps edit, by role. The others are set for all hosts.
+GROUPS = {"redis": "orders", "cache": "orders", "citus": "citus", "etcd": "citus"}
+GROUPS |= dict.fromkeys(("redis_proxy", "citus_proxy", "app_env"), "app")
+ROUTINE = [{"ansible.builtin.import_playbook": f"cistern.core.{name}"} for name in ("site", "app_env")]
+# Files on the controller that variables refer to.
+FILES = {
+    "notify.sh": "#!/bin/sh\nexit 0\n",
+    "rules.yml": "groups: [{name: shop, rules: [{alert: ShopClosed, expr: vector(0) > 1}]}]\n",
+}
+RUN_TIMEOUT_SECONDS = 1800
+# Values of an edit: delete the variable or host, or return to the stack's own value.
+DELETE, REVERT = "<deleted>", "<reverted>"
+
+
+@dataclasses.dataclass(frozen=True)
+class Run:
+    """A finished playbook run."""
+
+    code: int
+    output: str
+
+    @property
+    def changed_hosts(self) -> set[str]:
+        return set(re.findall(r"^(\S+) +: ok=\d+ +changed=[1-9]", self.output, re.MULTILINE))
+
+    @property
+    def steps(self) -> list[str]:
+        """The steps that the run took or predicted, as `host: [CODE] text`."""
+        return re.findall(r"^  (\S+: \[\w+\] .*)", self.output, re.MULTILINE)
+
+    @property
+    def failure(self) -> str:
+        found = re.findall(r"^(?:fatal|failed|\[ERROR\]).*", self.output, re.MULTILINE)
+        return "\n".join(line[:1500] for line in found[:3]) or self.output[-1500:]
+
+
+@dataclasses.dataclass(frozen=True)
+class Snapshot:
+    """The output of probe.py for all machines. Each fact, server and unit starts with its machine's name."""
+
+    facts: set[str]
+    starts: dict[str, str]
+    roles: dict[str, str]
+    failed: list[str]
+
+
+@dataclasses.dataclass(frozen=True)
+class Machine:
+    """A lab host, in the form that tests/support/faults.py accepts."""
+
+    name: str
+    address: str
+    vars: dict[str, str]
+
+    def run(self, command: str) -> str:
+        return faults.run_on_host(self, command)
+
+
+class Stack:
+    """`edits` are the differences from the inventory in stacks/: {variable: value} and {"group/host": variables}."""
+
+    def __init__(self, name: str, directory: Path, collection: Path = ROOT) -> None:
+        self.name = name
+        self.network = NETWORKS[name]
+        self.directory = directory
+        self.edits: dict[str, object] = {}
+        parts = ["common", name] if name == "citus" else ["common", "redis", name]
+        documents = [yaml.safe_load((HERE / f"stacks/{part}.yml").read_text(encoding="utf-8")) for part in parts]
+        lab = {"lab_state": str(ROOT / "lab/.state"), "lab_citus_version": os.environ.get("CITUS_TEST_VERSION", "13.2")}
+        self._base = functools.reduce(deep_merge, [*documents, {"all": {"vars": lab}}])
+        self.machines = {number: self._build_machine(number) for number in sorted({*self._list_used_numbers(), SPARE})}
+        self.app = self.machines[APP]
+        self.project = Project(directory, "hosts.yml", {}, collection)
+        # Ansible's default collections path.
+        (directory / ".ansible/collections").symlink_to(directory / "collections")
+        (directory / "routine.yml").write_text(yaml.dump(ROUTINE))
+        for file_name, text in FILES.items():
+            (directory / file_name).write_text(text)
+
+    def _build_machine(self, number: int) -> Machine:
+        name = "app1" if number == APP else f"m{number}"
+        host_vars = {
+            "ansible_user": "ops",
+            "ansible_ssh_private_key_file": f"{ROOT}/lab/.state/id_ed25519",
+            "ansible_ssh_common_args": f"-o UserKnownHostsFile={ROOT}/lab/.state/known_hosts",
+            "lab_container": f"cistern-changes-{self.name}-{name}",
+            "lab_network": f"changes-{self.name}",
+            "lab_subnet": f"{self.network}.0/24",
+            "lab_suite": "bookworm",
+            "lab_keeps_bytecode": True,
+            "lab_shared_dir": "/srv/shared",
+        }
+        return Machine(name, f"{self.network}.{number}", host_vars)
+
+    def _list_used_numbers(self) -> set[int]:
+        hosts = [host for group in self.inventory.values() for host in group.get("hosts", {}).values() if host]
+        return {int(host["ansible_host"].rpartition(".")[2]) for host in hosts if "ansible_host" in host}
+
+    def expand(self, value):
+        """Replace NET with the stack's network and PROJECT with the project's directory."""
+        return json.loads(json.dumps(value).replace("NET.", f"{self.network}.").replace("PROJECT", str(self.directory)))
+
+    @property
+    def inventory(self) -> dict:
+        groups = copy.deepcopy(self._base)
+        for key, value in self.edits.items():
+            if "/" in key:
+                group, host = key.split("/")
+                hosts = groups.setdefault(group, {}).setdefault("hosts", {})
+                hosts[host] = (hosts.get(host) or {}) | value
+                continue
+            variables = groups[GROUPS.get(get_promise(key).role, "all")].setdefault("vars", {})
+            variables[key] = value
+            if value == DELETE:
+                del variables[key]
+        return self.expand(groups)
+
+    def get(self, variable: str):
+        """Return the current value of a variable, or else its default."""
+        promise = get_promise(variable)
+        return self.inventory.get(GROUPS.get(promise.role, "all"), {}).get("vars", {}).get(variable, promise.default)
+
+    def edit(self, edits: Mapping[str, object]) -> None:
+        self.edits = {key: value for key, value in {**self.edits, **edits}.items() if value != REVERT}
+        (self.directory / "hosts.yml").write_text(yaml.dump(self.inventory, sort_keys=False))
+
+    def start(self, playbook: str = "", *options: str) -> subprocess.Popen:
+        """Start one of the collection's playbooks, or by default the routine run: `site` and `app_env`."""
+        name = f"cistern.core.{playbook}" if playbook else "routine.yml"
+        return self.project.start("ansible-playbook", "-i", "hosts.yml", name, *options)
+
+    def run(self, playbook: str = "", *options: str) -> Run:
+        began = time.monotonic()
+        process = self.start(playbook, *options)
+        output = process.communicate(timeout=RUN_TIMEOUT_SECONDS)[0]
+        label = " ".join([playbook or "routine run", *(option for option in options if option == "--check")])
+        print(f"    {label}: exit {process.returncode}, {time.monotonic() - began:.0f} s", flush=True)
+        return Run(process.returncode, output)
+
+    def list_used_machines(self) -> list[Machine]:
+        return [self.machines[number] for number in sorted(self._list_used_numbers())]
+
+    def take_snapshot(self) -> Snapshot:
+        script = f"python3 - <<'PROBE'\n{(HERE / 'probe.py').read_text(encoding='utf-8')}\nPROBE"
+        snapshot = Snapshot(set(), {}, {}, [])
+        machines = self.list_used_machines()
+        with ThreadPoolExecutor() as pool:
+            for machine, text in zip(machines, pool.map(lambda machine: machine.run(script), machines)):
+                found = json.loads(text)
+                snapshot.facts.update(f"{machine.name} {fact}" for fact in found["facts"])
+                snapshot.starts.update({f"{machine.name} {server}": at for server, at in found["starts"].items()})
+                snapshot.roles.update({f"{machine.name} {server}": role for server, role in found["roles"].items()})
+                snapshot.failed.extend(f"{machine.name} {unit}" for unit in found["failed"])
+        return snapshot
+
+    def run_lab_script(self, *command: str) -> None:
+        """Run a script whose last argument is an inventory of the machines."""
+        hosts = {each.name: {"ansible_host": each.address, **each.vars} for each in self.machines.values()}
+        path = self.directory / "machines.yml"
+        path.write_text(yaml.dump({"all": {"hosts": hosts}, "archive": {"hosts": {"app1": None}}}))
+        subprocess.run([sys.executable, *command, path], cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+
+    def provision(self) -> None:
+        """Create new machines with the stack's own inventory."""
+        self.edits = {}
+        self.edit({})
+        self.run_lab_script("lab/hosts.py", "down", "-i")
+        self.run_lab_script("lab/hosts.py", "up", "-i")
+        if self.name == "citus":
+            self.run_lab_script("tests/support/citus_archive.py")
+            self.run_lab_script("tests/support/patroni_archive.py")
+        done = self.run()
+        assert done.code == 0, done.failure
+
+
+@contextlib.contextmanager
+def open_stack(name: str, collection: Path = ROOT, keeps_hosts: bool = False) -> Iterator[Stack]:
+    """Yield a stack without hosts, and remove its hosts afterwards. Its ansible.log is kept in lab/.state."""
+    with tempfile.TemporaryDirectory(prefix="cistern-") as directory:
+        log = ROOT / f"lab/.state/changes-{name}.log"
+        log.write_text("")
+        Path(directory, "ansible.log").symlink_to(log)
+        stack = Stack(name, Path(directory), collection)
+        try:
+            yield stack
+        finally:
+            if not keeps_hosts:
+                stack.run_lab_script("lab/hosts.py", "down", "-i")

@@ -1,0 +1,76 @@
+"""Set, change and delete the variables of running deployments. table.py has the steps, and checks.py the checks."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import citus_packages
+import pytest
+from checks import Broken, Session
+from stack import REVERT, open_stack
+from table import CASES, STACKS, Case, Step, build_batches, merge_steps
+
+from promises import Effect
+
+
+class Lab:
+    """The session of a stack. After a failure, it returns to the stack's own inventory, if necessary on new hosts."""
+
+    def __init__(self, stack):
+        self.stack = stack
+        self.session = Session.provision(stack)
+        self.has_failed = False
+
+    def run(self, batch: Sequence[Case]) -> None:
+        if self.has_failed:
+            self._recover()
+        self.has_failed = True
+        for step in merge_steps(batch):
+            self.session.take_step(step)
+        self.has_failed = False
+
+    def _recover(self) -> None:
+        self.stack.edit(dict.fromkeys(self.stack.edits, REVERT))
+        try:
+            self.stack.run()
+            self.session.snapshots = {}
+            self.session.take_step(Step(Effect.LIVE))
+        except (Broken, TimeoutError):
+            self.session = Session.provision(self.stack)
+
+    def find_culprits(self, batch: Sequence[Case]) -> list[str]:
+        """Return the names of the cases in a failed batch that also fail alone."""
+        if len(batch) == 1:
+            return [batch[0].name]
+        culprits = []
+        for half in (batch[: len(batch) // 2], batch[len(batch) // 2 :]):
+            try:
+                self.run(half)
+            except Broken:
+                culprits += self.find_culprits(half)
+        return culprits
+
+
+@pytest.fixture(scope="module")
+def lab(request, pytestconfig):
+    if request.param == "citus" and not citus_packages.get_source().is_real:
+        pytest.skip("the mock Citus keeps all rows on the coordinator")
+    with open_stack(request.param, pytestconfig.getoption("collection"), pytestconfig.getoption("keep")) as stack:
+        yield Lab(stack)
+
+
+def pytest_generate_tests(metafunc):
+    rows = [(stack, batch) for stack in STACKS for batch in build_batches([c for c in CASES if c.stack == stack])]
+    names = [batch[0].name if batch[0].alone else f"{batch[0].steps[0].effect.name.lower()}-batch" for _, batch in rows]
+    ids = [f"{stack}:{name}" for (stack, _), name in zip(rows, names)]
+    metafunc.parametrize(("lab", "batch"), rows, indirect=["lab"], ids=ids, scope="module")
+
+
+def test_change_has_the_promised_effect(lab, batch, pytestconfig):
+    try:
+        lab.run(batch)
+    except Broken as error:
+        print(error, flush=True)
+        if len(batch) > 1 and not pytestconfig.getoption("keep"):
+            error.add_note(f"These cases also fail alone: {lab.find_culprits(batch) or 'none'}")
+        raise
