@@ -1,13 +1,15 @@
 # `make help` lists the targets. Targets that start hosts or install system packages require root or sudo.
 INVENTORY ?= inventories/lab
 S ?= default
+SOAK ?= sentinel cluster citus
+MINUTES ?= 30
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 # .venv is installed without bytecode, which Python then writes on first use.
 unexport PYTHONDONTWRITEBYTECODE
 
 .DEFAULT_GOAL := help
 .PHONY: help setup setup-lab setup-test hosts up up-all down test test-all lint unit integration alerts conformance molecule
-.PHONY: coverage test-vm verify drill bench docs pictures site
+.PHONY: coverage test-vm verify soak drill bench docs pictures site
 
 help:                   ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -69,6 +71,9 @@ molecule: setup-test    ## Run one scenario in full: make molecule S=default
 
 verify: setup           ## Check hosts against an inventory: make verify INVENTORY=inventories/production
 	@ansible-playbook -i $(INVENTORY) playbooks/verify.yml
+
+soak: setup-test        ## Apply changes, operations and faults in random order: make soak SOAK=sentinel MINUTES=30
+	@set -e; for stack in $(SOAK); do tests/changes/soak.py $$stack --minutes $(MINUTES); done
 
 drill: setup-test       ## Measure data loss and downtime under faults; updates the tables in docs/
 	@python tests/drill/run.py

@@ -117,6 +117,7 @@ nav:
           - diagnosis/troubleshooting.md
   - Concepts:
       - concepts/architecture.md
+      - concepts/changes.md
       - concepts/installed.md
       - concepts/data-safety.md
       - concepts/start-guard.md

@@ -32,7 +32,24 @@ jobs:
       - name: Install micromamba, which provides newer servers
         uses: mamba-org/setup-micromamba@v2
       - run: make setup-test
-      - run: tests/run --all --jobs 3 --skip molecule --skip oldest
+      - run: tests/run --all --jobs 3 --skip molecule --skip oldest --skip changes
+
+  changes:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        stack: [standalone, sentinel, cluster, citus]
+    env:
+      SOAK: ${{ matrix.stack }}
+    steps:
+      - uses: actions/checkout@v4
+      - run: make setup-test
+      - run: tests/run "changes:$SOAK"
+      - run: make soak
+        if: matrix.stack != 'standalone'
 
   # The versions of Ansible and its collections that Ubuntu 24.04 packages.
   oldest-ansible:

@@ -12,9 +12,8 @@ from concurrent.futures import ThreadPoolExecutor
 
 import users
 from doctor_run import RELAXED_THRESHOLDS
-from promises import Effect
 from stack import DELETE, REVERT, Machine, Run, Snapshot, Stack
-from table import Step
+from table import REFUSED, RESTART, SENTINEL_RESTART, Step
 from users import User
 
 # The unrelated deployment has this change pending during each operation.
@@ -28,7 +27,6 @@ VOLATILE = re.compile(
     r": (replicaof|slaveof)\b"
     r"|: sentinel (monitor|known-\w+|\w+-epoch) "
     r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
-    r"|^\S+ listener 127\.0\.0\.11:"
 )
 SERVER_START = re.compile(r"\[\w*RESTART\w*\]")
 UNSCRAPED = '{__name__=~"up|redis_up|pg_up"} == 0 or timestamp(up) < %d'
@@ -72,9 +70,10 @@ def check_refusal(step: Step, old: dict, new: dict, done: Run) -> Iterator[str]:
 
 
 def check_effect(step: Step, shows: list[str], before: Snapshot, after: Snapshot) -> Iterator[str]:
-    if step.effect != Effect.RESTART and (restarted := list_restarted(before, after)):
+    may_restart = {RESTART: "", SENTINEL_RESTART: "sentinel"}.get(step.effect, "^$")
+    if restarted := [server for server in list_restarted(before, after) if not re.search(may_restart, server)]:
         yield f"effect: restarted {restarted}"
-    if step.effect.is_refused:
+    if step.effect == REFUSED:
         yield from (f"effect: the refused run changed {line}" for line in list_differences(before, after))
     for text in shows:
         if not any(text in fact for fact in after.facts):
@@ -103,7 +102,8 @@ def check_revert(earlier: Snapshot, after: Snapshot, reports: str) -> Iterator[s
     """A difference is in order if a note or warning names its file, unit, listener or user."""
     for line in list_differences(earlier, after):
         kind, subject, detail = re.match(r"\S+ \S+ (\w+) (\S+): (.*)", line).groups()
-        if (detail if kind == "user" else subject) not in reports:
+        is_data = kind == "postgresql" and detail.startswith(("table ", "extension "))
+        if not is_data and (detail if kind == "user" else subject) not in reports:
             yield f"revert: {line[:200]}"
 
 
@@ -254,18 +254,18 @@ class Session:
             stack.app.run(stack.expand(step.prepare))
         with self.write_as_both_users() as both:
             before = stack.take_snapshot()
-            if step.effect.is_refused:
+            if step.effect == REFUSED:
                 problems = self._run_refused(step)
             else:
                 problems = self._run_operation(step) if step.operation else self._run_routine(step, interrupt)
             after = stack.take_snapshot()
             problems += [*check_effect(step, stack.expand(step.shows), before, after), *check_bystander(before, after)]
             unchanged = [user for user in both if user.login in users.list_logins(stack)]
-            for user in unchanged if step.effect != Effect.RESTART and not step.operation else []:
+            for user in unchanged if step.effect != RESTART and not step.operation else []:
                 if (count := users.count_longest_outage(user)) > TOLERATED_FAILURES:
                     problems.append(f"users: {user.login} failed {count} times in a row: {user.list_failures()[-1]}")
             # The hosts of a refused change are as they were at the last full check.
-            problems += self.check_health(both, after) if problems or not step.effect.is_refused else []
+            problems += self.check_health(both, after) if problems or step.effect != REFUSED else []
         if not step.operation:
             earlier = self.snapshots.setdefault(json.dumps(stack.edits, sort_keys=True), after)
             problems += check_revert(earlier, after, self.reports)
@@ -288,7 +288,8 @@ class Session:
         self.stack.edit(step.edits)
         if interrupt:
             interrupt(self.stack)
-        problems = [problem for _ in range(step.runs) for problem in self._predict_and_run()[1]]
+        options = ("-e", json.dumps(step.arguments))
+        problems = [problem for _ in range(step.runs) for problem in self._predict_and_run("", *options)[1]]
         again = self.stack.run("", "--check")
         if again.code or again.changed_hosts:
             problems.append(f"check mode: reports changes after the run: {again.steps or again.failure}")
@@ -315,7 +316,7 @@ class Session:
 
 def describe(step: Step) -> str:
     words = [f"{key}={value}" if value in (DELETE, REVERT) else key for key, value in step.edits.items()]
-    return " ".join(filter(None, [step.operation, *words, f"({'refused' if step.effect.is_refused else step.effect.name.lower()})"]))
+    return " ".join(filter(None, [step.operation, *words, f"({step.effect.value})"]))
 
 
 def raise_if_any(problems: list[str]) -> None:

@@ -12,7 +12,7 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 
 
-class Effect(enum.Enum):
+class Promise(enum.Enum):
     """The value is the start of the last paragraph of a variable's description."""
 
     LIVE = "B(On change:) live."
@@ -23,33 +23,28 @@ class Effect(enum.Enum):
     FIXED = "B(On change:) fixed after creation."
     ARGUMENT = "B(Operation argument:) applies to one run."
 
-    @property
-    def is_refused(self) -> bool:
-        """Whether a routine run refuses the change."""
-        return self in (Effect.OPERATION, Effect.CONFIRMATION, Effect.FIXED)
-
 
 @dataclasses.dataclass(frozen=True)
-class Promise:
-    """`effect` is None if the description has no entry."""
+class Entry:
+    """`promise` is None if the description makes none."""
 
     variable: str
     role: str
-    effect: Effect | None
+    promise: Promise | None
     default: object
 
 
 @functools.cache
-def read_promises() -> list[Promise]:
-    """Return a promise for each option of each role's entry points."""
-    promises = []
+def read_entries() -> list[Entry]:
+    """Return an entry for each option of each role's entry points."""
+    entries = []
     for path in sorted(ROOT.glob("roles/*/meta/argument_specs.yml")):
         for entry_point in yaml.load(path.read_text(encoding="utf-8"), yaml.CSafeLoader)["argument_specs"].values():
             for name, option in entry_point.get("options", {}).items():
-                effect = next((each for each in Effect if option["description"][-1].startswith(each.value)), None)
-                promises.append(Promise(name, path.parents[1].name, effect, option.get("default")))
-    return promises
+                promise = next((each for each in Promise if option["description"][-1].startswith(each.value)), None)
+                entries.append(Entry(name, path.parents[1].name, promise, option.get("default")))
+    return entries
 
 
-def get_promise(variable: str) -> Promise:
-    return next(promise for promise in read_promises() if promise.variable == variable)
+def get_entry(variable: str) -> Entry:
+    return next(entry for entry in read_entries() if entry.variable == variable)

@@ -21,7 +21,7 @@ import faults
 import yaml
 from deep_merge import deep_merge
 from projects import Project
-from promises import ROOT, get_promise
+from promises import ROOT, get_entry
 
 HERE = Path(__file__).parent
 NETWORKS = {"standalone": "10.213.81", "sentinel": "10.213.82", "cluster": "10.213.83", "citus": "10.213.84"}
@@ -34,6 +34,7 @@ ROUTINE = [{"ansible.builtin.import_playbook": f"cistern.core.{name}"} for name 
 # Files on the controller that variables refer to.
 FILES = {
     "notify.sh": "#!/bin/sh\nexit 0\n",
+    "redis.conf.j2": "{% include 'etc/redis/redis.conf.j2' %}\nslowlog-max-len 77\n",
     "rules.yml": "groups: [{name: shop, rules: [{alert: ShopClosed, expr: vector(0) > 1}]}]\n",
 }
 RUN_TIMEOUT_SECONDS = 1800
@@ -138,7 +139,7 @@ class Stack:
                 hosts = groups.setdefault(group, {}).setdefault("hosts", {})
                 hosts[host] = (hosts.get(host) or {}) | value
                 continue
-            variables = groups[GROUPS.get(get_promise(key).role, "all")].setdefault("vars", {})
+            variables = groups[GROUPS.get(get_entry(key).role, "all")].setdefault("vars", {})
             variables[key] = value
             if value == DELETE:
                 del variables[key]
@@ -146,8 +147,8 @@ class Stack:
 
     def get(self, variable: str):
         """Return the current value of a variable, or else its default."""
-        promise = get_promise(variable)
-        return self.inventory.get(GROUPS.get(promise.role, "all"), {}).get("vars", {}).get(variable, promise.default)
+        entry = get_entry(variable)
+        return self.inventory.get(GROUPS.get(entry.role, "all"), {}).get("vars", {}).get(variable, entry.default)
 
     def edit(self, edits: Mapping[str, object]) -> None:
         self.edits = {key: value for key, value in {**self.edits, **edits}.items() if value != REVERT}

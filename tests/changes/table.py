@@ -6,12 +6,28 @@ The expected effect of an edit comes from the variable's reference entry, unless
 from __future__ import annotations
 
 import dataclasses
+import enum
+import functools
 from collections.abc import Mapping, Sequence
 
-from promises import Effect, get_promise
+from promises import Promise, get_entry
 from stack import DELETE, REVERT
 
 STANDALONE, SENTINEL, CLUSTER, CITUS = STACKS = ("standalone", "sentinel", "cluster", "citus")
+
+
+class Effect(enum.Enum):
+    """What a step may do. The reference calls a restart of the Sentinels live, because no client notices it."""
+
+    LIVE = "live"
+    SENTINEL_RESTART = "sentinel-restart"
+    RESTART = "restart"
+    REFUSED = "refused"
+
+
+LIVE, SENTINEL_RESTART, RESTART, REFUSED = Effect
+EFFECTS = {Promise.LIVE: LIVE, Promise.RESTART: RESTART}
+EFFECTS |= dict.fromkeys((Promise.OPERATION, Promise.CONFIRMATION, Promise.FIXED), REFUSED)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -20,7 +36,7 @@ class Step:
 
     `edits` is {variable: value} and {"group/host": host variables}. Each text in `shows` must be in a fact of probe.py
     afterwards. `prepare` is a shell command for the application host. `runs` is the number of routine runs that the
-    documentation prescribes.
+    documentation prescribes. `arguments` are passed with -e.
     """
 
     effect: Effect
@@ -41,18 +57,24 @@ class Case:
     steps: Sequence[Step]
     alone: bool = True
 
+    @property
+    def variables(self) -> set[str]:
+        """The variables that the steps edit, for a group or for a host."""
+        edits = [edit for step in self.steps for edit in step.edits.items() if edit[1] != REVERT]
+        return {name for key, value in edits for name in (value if "/" in key else [key])}
+
 
 def change(stack: str, variable: str, *values, shows="", effect=None, alone=False, runs=1) -> Case:
     """Give a variable each of the values in turn, and then revert it. `{}` in `shows` stands for the value."""
-    effect = effect or get_promise(variable).effect
+    effect = effect or EFFECTS[get_entry(variable).promise]
     steps = [
         Step(effect, {variable: value}, [shows.format(value)] if shows and value != DELETE else [], runs=runs)
         for value in values
     ]
-    if not effect.is_refused:
+    if effect != REFUSED:
         steps.append(Step(effect, {variable: REVERT}, runs=runs))
-    name = variable + ("-deleted" if values == (DELETE,) else "") + ("-refused" if effect.is_refused else "")
-    return Case(name, stack, steps, alone or effect.is_refused)
+    name = "-".join([variable, *(["deleted"] if values == (DELETE,) else []), effect.value]).removesuffix("-live")
+    return Case(name, stack, steps, alone or effect == REFUSED)
 
 
 def operate(stack: str, operation: str, effect: Effect, target: str = "orders", **arguments) -> Case:
@@ -60,17 +82,15 @@ def operate(stack: str, operation: str, effect: Effect, target: str = "orders", 
     return Case(operation, stack, [step])
 
 
-def set_on_hosts(group: str, hosts: Mapping[str, object], variable: str, effect=None, **options) -> list[Step]:
-    """Return the steps that set a variable for each host, and delete it again."""
-    effect = effect or get_promise(variable).effect
-    steps = [Step(effect, {f"{group}/{host}": {variable: value} for host, value in hosts.items()}, **options)]
-    return steps if effect.is_refused else [*steps, Step(effect, {f"{group}/{host}": REVERT for host in hosts})]
+def switch(stack: str, edits: Mapping[str, object], shows: Sequence[str]) -> Case:
+    """Enable a feature that needs several variables, and delete them again."""
+    return Case(next(iter(edits)), stack, [Step(LIVE, edits, shows), Step(LIVE, dict.fromkeys(edits, REVERT))])
 
 
 def build_batches(cases: Sequence[Case]) -> list[list[Case]]:
-    """Group one stack's cases: a batch for the live changes, one for the restarts, and each of the others alone."""
+    """Group one stack's cases: a batch for each effect, and then those that run alone."""
     shared = [case for case in cases if not case.alone]
-    batches = [[case for case in shared if case.steps[0].effect == effect] for effect in (LIVE, RESTART)]
+    batches = [[case for case in shared if case.steps[0].effect == effect] for effect in Effect]
     return [*filter(None, batches), *([case] for case in cases if case.alone)]
 
 
@@ -93,7 +113,6 @@ def merge_steps(batch: Sequence[Case]) -> list[Step]:
     ]
 
 
-LIVE, RESTART, REFUSED = Effect.LIVE, Effect.RESTART, Effect.FIXED
 SHOP = {"name": "shop", "password": "throw-away-1-of-the-shop"}
 BILLING = {"name": "billing", "password": "throw-away-1-of-the-billing"}
 REDIS_BILLING = BILLING | {"rules": "~load:* +@read +@write +@connection -@dangerous -@scripting +cluster|slots"}
@@ -101,6 +120,8 @@ CITUS_BILLING = BILLING | {"access": "read_write"}
 AUDIT = {"name": "audit", "password": "throw-away-1-of-the-audit"}
 FULL = {"maxmemory": "64mb", "maxmemory-policy": "noeviction", "appendonly": True}
 COUNTRY = {"key": "country:{code}", "type": "string", "ttl": 1800}
+WARMED = COUNTRY | {"warm": {"sql": "SELECT 'at' AS code, 'Austria' AS value", "every": "10min"}}
+RECEIVER = {"name": "shop", "webhook_configs": [{"url": "http://127.0.0.1:9/alerts"}]}
 SOURCE = "systemd-run --collect --unit source redis-server --port 7000 --dir /tmp --requirepass throw-away-of-the-source"
 COPY = {
     "ansible_host": "NET.15",
@@ -111,34 +132,250 @@ COPY = {
 }
 WORKER = {"ansible_host": "NET.15", "citus_group": 2}
 
-CASES = [
-    change(STANDALONE, "redis_config", {"hz": 20}, {"hz": 30}, shows="redis: hz {0[hz]}", effect=LIVE),
-    change(SENTINEL, "redis_password", "throw-away-2-of-the-administrator", shows="requirepass {}", alone=True),
-    change(SENTINEL, "redis_mode", DELETE, effect=REFUSED),
-    change(CITUS, "citus_user", "store"),
-    change(CITUS, "citus_pgbouncer", True, shows="listener NET.11:6432", alone=True),
-    Case(
-        "redis_promote",
-        STANDALONE,
-        [
+TLS = {"redis_tls": "required", "redis_certificate_names": ["orders.example.com"], "redis_certificate_days": 90}
+POOL = {"citus_pgbouncer_pool_mode": "transaction", "citus_pgbouncer_pool_size": 23}
+POOL |= {"citus_pgbouncer_config": {"max_client_conn": 345}}
+RETENTION = {"monitoring_retention": "7d", "monitoring_retention_size": "2GB"}
+WARMING = {"cache_families": {"country": WARMED}, "cache_metrics_rate": 1236}
+WARMING |= {"cache_warm_database": {"host": "NET.21", "name": "shop", "user": "reader"}, "cache_warm_rate": 1234}
+WARMING |= {"cache_warm_password": "throw-away-of-the-reader", "cache_warm_maxmemory_ratio": 0.75}
+WARMING |= {"cache_warm_timeout": 1235, "cache_warm_query_timeout": 123, "cache_metrics_interval": "17min"}
+
+
+def list_standalone_cases() -> list[Case]:
+    at = functools.partial(change, STANDALONE)
+    removal = {"cistern_target": "copy", "cistern_confirm": "copy", "redis_remove_data": True}
+    return [
+        at("redis_config", {"hz": 20}, {"hz": 30}, shows="redis: hz {0[hz]}", effect=LIVE),
+        at("redis_group_config", FULL | {"maxmemory": "80mb"}, shows="redis: maxmemory 83886080", effect=LIVE),
+        at("redis_host_config", {"timeout": 900}, shows="redis: timeout 900", effect=LIVE),
+        at("redis_conf_template", "PROJECT/redis.conf.j2", shows="redis: slowlog-max-len 77", effect=LIVE),
+        Case("redis_users", STANDALONE, alone=False, steps=[
+            Step(LIVE, {"redis_users": [SHOP, REDIS_BILLING, AUDIT]}, ["user audit on"]),
+            Step(LIVE, {"redis_users": REVERT, "redis_users_policy": "exact"}),
+            Step(LIVE, {"redis_users_policy": REVERT}),
+        ]),
+        at("redis_version", "7.0", shows="Pin: version", effect=LIVE),
+        at("redis_package_hold", True, shows="held: redis-server"),
+        at("redis_packaged_modules", False, effect=LIVE),
+        at("redis_unattended_upgrades", True),
+        at("redis_tune_kernel", False),
+        at("redis_insufficient_memory_action", "warn"),
+        at("redis_memory_headroom_percent", 40),
+        at("redis_restart_policy", "report"),
+        at("app_env", {"SHOP_THEME": "light"}, {"SHOP_THEME": "dark"}, shows="SHOP_THEME={0[SHOP_THEME]}"),
+        at("app_env_redis_user", "billing", shows="billing:throw-away"),
+        at("app_env_primary", "node1"),
+        at("app_env_owner", "nobody", shows=".env: nobody:"),
+        at("app_env_group", "nogroup", shows=":nogroup 6"),
+        at("app_env_restart", "/bin/true"),
+        at("app_env_doctor_libraries", False),
+        at("cache_ttls", {"CACHE_TTL_PRICE": 60}, shows="CACHE_TTL_PRICE=60"),
+        at("cache_events", {"country_renamed": ["code"]}),
+        at("firewall_allow", ["NET.1", "NET.98"], ["NET.1", "NET.99"], shows="{0[1]}"),
+        at("firewall_on_blocked_clients", "drop"),
+        at("monitoring_node_exporter_port", 9200, 9201, shows=":{}: open"),
+        at("monitoring_redis_exporter_port", 9221, 9222, shows=":{}: open"),
+        at("monitoring_prometheus_port", 9290, 9291, shows=":{}: open"),
+        at("monitoring_alertmanager_port", 9293, 9294, shows=":{}: open"),
+        at("monitoring_bind", "NET.21"),
+        at("monitoring_environment", "blue", "green", shows="{}"),
+        at("monitoring_scrape_interval", "4s", shows="scrape_interval: {}"),
+        at("monitoring_thresholds", {"evictions": 4321}, shows="4321"),
+        at("monitoring_runbook_url", "https://wiki.example.com", shows="{}"),
+        at("monitoring_rules", ["PROJECT/rules.yml"], shows="ShopClosed"),
+        at("monitoring_receivers", [RECEIVER], shows="127.0.0.1:9/alerts"),
+        at("monitoring_route", {"group_wait": "17s"}, shows="17s"),
+        at("doctor_thresholds", {"ping_ms": 50000}),
+        at("doctor_timeout", 120),
+        at("reboot_timeout", 900),
+        at("redis_log_file", "/var/log/orders/redis.log", shows="redis: logfile {}"),
+        at("redis_config", {"databases": 20}, shows="redis: databases 20", effect=RESTART),
+        at("redis_port", 6402, shows="listener NET.11:{}", alone=True),
+        at("redis_backup", DELETE, alone=True),
+        at("cistern_firewall", False, alone=True),
+        at("app_env_path", "/srv/shop/new.env", shows="file {}", alone=True),
+        switch(STANDALONE, WARMING, shows=["cistern-cache-warm", "1234", "1235", "1236", "17min"]),
+        Case("redis_default_user", STANDALONE, [
+            Step(LIVE, {"redis_default_user": False}, ["redis: user default off"]),
+            Step(LIVE, {"redis_default_user": REVERT}, runs=2),
+        ]),
+        Case("monitoring_retention", STANDALONE, [
+            Step(REFUSED, {"monitoring_retention": "7d"}),
+            Step(LIVE, RETENTION, ["retention.time=7d", "retention.size=2GB"], arguments={"cistern_confirm": "app1"}),
+            Step(LIVE, dict.fromkeys(RETENTION, REVERT)),
+        ]),
+        Case("cistern_monitoring", STANDALONE, [
+            Step(REFUSED, {"cistern_monitoring": DELETE}),
+            Step(LIVE, {"cistern_monitoring": False}, operation="monitoring_remove", arguments={"cistern_target": "all"}),
+            Step(LIVE),
+            Step(LIVE, {"cistern_monitoring": REVERT}),
+        ]),
+        Case("redis_promote", STANDALONE, [
             Step(LIVE, {"redis/copy1": COPY}, ["replicaof NET.21 7000"], prepare=f"systemctl stop source; {SOURCE}"),
             Step(LIVE, operation="redis_promote", arguments={"cistern_target": "copy"}),
-            Step(
-                LIVE,
-                operation="redis_remove",
-                arguments={"cistern_target": "copy", "cistern_confirm": "copy", "redis_remove_data": True},
-                prepare="systemctl stop source",
-            ),
+            Step(LIVE, operation="redis_remove", arguments=removal, prepare="systemctl stop source"),
             Step(LIVE, {"redis/copy1": REVERT}),
-        ],
-    ),
-    Case(
-        "citus_node_state",
-        CITUS,
-        [
+        ]),
+        at("redis_deployment", "sales"),
+        at("redis_instance", "sales"),
+        at("redis_data_dir", "/var/lib/redis/moved"),
+        at("redis_flavor", "valkey"),
+        at("redis_mode", "cluster"),
+        at("redis_bind", DELETE, effect=REFUSED),
+        at("redis_password", DELETE, effect=REFUSED),
+        at("cistern_firewall", DELETE, effect=REFUSED),
+        operate(STANDALONE, "redis_restart", RESTART),
+    ]  # fmt: skip
+
+
+def list_sentinel_cases() -> list[Case]:
+    at = functools.partial(change, SENTINEL)
+    new_shop = SHOP | {"password": "throw-away-2-of-the-shop"}
+    return [
+        at("redis_config", {"hz": 20}, shows="redis: hz 20", effect=LIVE),
+        at("redis_sentinel_quorum", 3, shows="6400 3"),
+        at("redis_sentinel_config", {"failover-timeout": 45000}, shows="failover-timeout orders 45000"),
+        at("redis_sentinel_deployments", ["orders"]),
+        at("redis_initial_primary", "node3"),
+        at("redis_start_guard_timeout", 47, shows="47"),
+        at("redis_proxy_max_connections", 1234, shows="maxconn {}"),
+        at("redis_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
+        at("redis_proxy_metrics_port", 8415, shows=":{}: open"),
+        at("monitoring_scrape_sentinels", False),
+        at("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="{}", effect=SENTINEL_RESTART),
+        at("redis_sentinel_notification_script", "PROJECT/notify.sh", shows="notification-script", effect=SENTINEL_RESTART),
+        at("redis_sentinel_reconfig_script", "PROJECT/notify.sh", shows="client-reconfig-script", effect=SENTINEL_RESTART),
+        at("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:26400", effect=SENTINEL_RESTART),
+        at("redis_log_file", "/var/log/orders/redis.log", shows="redis: logfile {}"),
+        at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
+        at("redis_sentinel_password", "throw-away-2-of-the-sentinels", alone=True),
+        at("redis_sentinel_admin_password", "throw-away-of-the-sentinel-admin", shows="{}", alone=True),
+        at("redis_users", [new_shop, REDIS_BILLING], shows="shop:throw-away-2", alone=True),
+        at("redis_sentinel_port", 26401, shows="NET.11:{}: open", alone=True, effect=SENTINEL_RESTART),
+        at("redis_sentinel_anonymous_discovery", True, shows="default on nopass", alone=True, effect=SENTINEL_RESTART),
+        at("redis_proxy_listeners", [{"deployment": "orders", "port": 6403}], shows=":6403: open", alone=True),
+        Case("redis_tls", SENTINEL, [
+            Step(SENTINEL_RESTART, TLS, ["redis: port 0", "DNS:orders.example.com"], runs=3),
+            Step(SENTINEL_RESTART, dict.fromkeys(TLS, REVERT), runs=3),
+        ]),
+        at("redis_mode", DELETE),
+        at("redis_sentinel_master_name", "sales"),
+        at("redis_port", 6402, effect=REFUSED),
+        at("redis_announce_port", 6402, effect=REFUSED),
+        operate(SENTINEL, "redis_restart", RESTART),
+        operate(SENTINEL, "redis_switchover", LIVE),
+        operate(SENTINEL, "redis_backup", LIVE),
+    ]  # fmt: skip
+
+
+def list_cluster_cases() -> list[Case]:
+    at = functools.partial(change, CLUSTER)
+    return [
+        at("redis_config", {"cluster-node-timeout": 6000}, shows="redis: cluster-node-timeout 6000", effect=LIVE),
+        at("redis_auto_rebalance", False),
+        at("redis_zone", "{{ ansible_host }}"),
+        at("redis_config", {"tcp-backlog": 256}, shows="redis: tcp-backlog 256", effect=RESTART),
+        at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
+        at("redis_cluster_replicas", 0, alone=True),
+        at("redis_mode", DELETE),
+        at("redis_port", 6402, effect=REFUSED),
+        operate(CLUSTER, "redis_restart", RESTART),
+        operate(CLUSTER, "redis_rebalance", LIVE, redis_rebalance_strategy="keys"),
+    ]
+
+
+def list_citus_cases() -> list[Case]:
+    at = functools.partial(change, CITUS)
+    settings = {"shared_buffers": "32MB", "work_mem": "5MB"}
+    tables = {"messages": {"column": "conversation_id", "shard_count": 4}, "countries": {"type": "reference"}}
+    return [
+        at("citus_config", settings, shows="setting work_mem 5MB", effect=LIVE),
+        at("citus_group_config", {"maintenance_work_mem": "33MB"}, shows="setting maintenance_work_mem 33MB", effect=LIVE),
+        at("citus_host_config", {"temp_buffers": "9MB"}, shows="setting temp_buffers 9MB", effect=LIVE),
+        at("citus_patroni_config", {"maximum_lag_on_failover": 123456}, shows="maximum_lag_on_failover 123456"),
+        at("citus_client_networks", ["NET.21/32", "NET.98/32"], shows="NET.98"),
+        at("citus_hba", [{"user": "reader", "address": "NET.97/32"}], shows="NET.97"),
+        Case("citus_users", CITUS, alone=False, steps=[
+            Step(LIVE, {"citus_users": [CITUS_BILLING, AUDIT]}, ["role audit login=true"]),
+            Step(LIVE, {"citus_users": [CITUS_BILLING, {"name": "audit", "state": "absent"}]}),
+            Step(LIVE, {"citus_users": REVERT}),
+        ]),
+        at("citus_extensions", [{"name": "pg_trgm"}], shows="extension pg_trgm"),
+        at("citus_tables", tables, shows="table countries"),
+        at("citus_package_hold", False),
+        at("citus_postgres_uid", 544),
+        at("citus_auto_rebalance", True),
+        at("citus_shard_move_timeout", 1800),
+        at("citus_restart_policy", "report"),
+        at("citus_certificate_names", ["orders.example.com"], shows="DNS:orders.example.com"),
+        at("citus_certificate_days", 90),
+        at("etcd_metrics_port", 2391, shows=":{}: open"),
+        at("citus_proxy_max_connections", 1234, shows="maxconn {}"),
+        at("citus_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
+        at("citus_proxy_metrics_port", 8416, shows=":{}: open"),
+        at("monitoring_postgresql_exporter_port", 9287, shows=":{}: open"),
+        at("app_env_database_urls", {"ASYNC_URL": "asyncpg"}, shows="ASYNC_URL="),
+        at("app_env_database_sslmode", "verify-ca", shows="{}"),
+        at("citus_max_client_connections", 120, shows="setting max_connections"),
+        at("citus_writable_paths", ["/srv/shared/orders"]),
+        at("citus_password", "throw-away-2-of-the-shop", shows="{}", alone=True),
+        at("citus_proxy_port", 5442, shows="127.0.0.1:{}: open", alone=True),
+        at("citus_backup", DELETE, effect=RESTART, alone=True),
+        Case("citus_pgbouncer", CITUS, [
+            Step(LIVE, {"citus_pgbouncer": True}, ["listener NET.11:6432"]),
+            Step(LIVE, POOL, ["pool_mode = transaction", "pool_size = 23", "max_client_conn = 345"]),
+            Step(RESTART, {"citus_pgbouncer_port": 6433}, ["listener NET.11:6433"]),
+            Step(LIVE, dict.fromkeys([*POOL, "citus_pgbouncer", "citus_pgbouncer_port"], REVERT)),
+        ]),
+        Case("citus_node_state", CITUS, [
             Step(LIVE, {"citus_worker/node5": WORKER}, ["group 2"]),
             Step(LIVE, {"citus_worker/node5": WORKER | {"citus_node_state": "absent"}}),
             Step(LIVE, {"citus_worker/node5": REVERT}),
-        ],
+        ]),
+        at("citus_user", "store"),
+        at("citus_database", DELETE),
+        at("citus_instance", DELETE),
+        at("citus_port", DELETE),
+        at("citus_ha", DELETE, effect=REFUSED),
+        at("citus_data_dir", "/var/lib/postgresql/moved"),
+        at("citus_locale", "en_US.UTF-8"),
+        at("citus_patroni_scope", "sales"),
+        at("citus_patroni_port", 8009),
+        at("citus_version", "13.1"),
+        at("postgresql_version", "16"),
+        at("etcd_client_port", 2389),
+        at("etcd_peer_port", 2390),
+        Case("citus_group-refused", CITUS, [Step(REFUSED, {f"citus_worker/node{n}": {"citus_group": 5} for n in (3, 4)})]),
+        operate(CITUS, "citus_restart", RESTART),
+        operate(CITUS, "citus_switchover", RESTART, target="node1"),
+        operate(CITUS, "citus_backup", LIVE),
+    ]  # fmt: skip
+
+
+CASES = [*list_standalone_cases(), *list_sentinel_cases(), *list_cluster_cases(), *list_citus_cases()]
+
+# The variables that no case changes, by reason.
+UNTESTED = {
+    "each machine has one address": (
+        "redis_address", "redis_sentinel_announce_port", "redis_proxy_bind", "citus_address", "citus_bind",
+        "etcd_address", "firewall_source_addresses", "monitoring_address",
     ),
-]
+    "needs other package repositories; see the scenarios redis_repository and citus": (
+        "redis_package_source", "redis_apt_repository", "postgresql_package_source", "postgresql_apt_repository",
+        "citus_package", "citus_apt_repository",
+    ),
+    "needs a second CA or client certificates; see the scenarios security and citus": (
+        "redis_ca_dir", "redis_ca_certificate", "redis_ca_key", "redis_ca_passphrase", "redis_tls_clients",
+        "redis_tls_port", "redis_sentinel_tls_port", "citus_ca_dir", "citus_ca_certificate", "citus_ca_key",
+        "citus_ca_passphrase",
+    ),
+    "needs a Prometheus, node exporter or etcd that Cistern did not install; see monitoring_external": (
+        "monitoring_manage_node_exporter", "monitoring_external_addresses", "monitoring_external_dir",
+        "citus_etcd_endpoints",
+    ),
+    "needs a lost machine; see the scenario redis_cluster": ("redis_cluster_replaces",),
+    "has no effect in a container; see `make test-vm`": ("redis_oom_score_adjust",),
+    "changes only the exit code of a run that has warnings": ("health_strict",),
+    "selects which deployment the users write to": ("app_env_deployment",),
+}  # fmt: skip

@@ -8,9 +8,7 @@ import citus_packages
 import pytest
 from checks import Broken, Session
 from stack import REVERT, open_stack
-from table import CASES, STACKS, Case, Step, build_batches, merge_steps
-
-from promises import Effect
+from table import CASES, LIVE, STACKS, Case, Step, build_batches, merge_steps
 
 
 class Lab:
@@ -34,7 +32,7 @@ class Lab:
         try:
             self.stack.run()
             self.session.snapshots = {}
-            self.session.take_step(Step(Effect.LIVE))
+            self.session.take_step(Step(LIVE))
         except (Broken, TimeoutError):
             self.session = Session.provision(self.stack)
 
@@ -61,7 +59,7 @@ def lab(request, pytestconfig):
 
 def pytest_generate_tests(metafunc):
     rows = [(stack, batch) for stack in STACKS for batch in build_batches([c for c in CASES if c.stack == stack])]
-    names = [batch[0].name if batch[0].alone else f"{batch[0].steps[0].effect.name.lower()}-batch" for _, batch in rows]
+    names = [batch[0].name if batch[0].alone else f"{batch[0].steps[0].effect.value}-batch" for _, batch in rows]
     ids = [f"{stack}:{name}" for (stack, _), name in zip(rows, names)]
     metafunc.parametrize(("lab", "batch"), rows, indirect=["lab"], ids=ids, scope="module")
 

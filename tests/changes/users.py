@@ -19,7 +19,7 @@ from instances import start_forwarding
 from load import Load
 from redis.exceptions import RedisClusterException
 from stack import Stack
-from write_ledger import find_missing
+from write_ledger import compute_gaps, find_missing
 
 WRITES_PER_SECOND = 15
 # Long enough that a busy machine causes no errors.
@@ -114,6 +114,10 @@ class RedisUser:
     def list_failures(self) -> list[tuple[float, str]]:
         return list(self.load.failures)
 
+    def gaps(self) -> list[tuple[float, float]]:
+        """Return (seconds, start time) of each interval without an acknowledged write."""
+        return self.load.gaps()
+
     def find_lost(self, earlier: RedisUser) -> list[float]:
         """Read the writes of any user's workload, and return the times at which the missing ones were acknowledged."""
         return [write.at for write in self.load.missing(earlier.load.run, list(earlier.load.writes[0]), 30)]
@@ -136,6 +140,9 @@ class CitusUser:
 
     def list_failures(self) -> list[tuple[float, str]]:
         return [(self.load.began + offset, text) for offset, text in self.load.errors]
+
+    def gaps(self) -> list[tuple[float, float]]:
+        return compute_gaps(self.list_acknowledged(), self.load.began, self.load.ended)
 
     def find_lost(self, earlier: CitusUser) -> list[float]:
         written = dict(earlier.load.acknowledged)

@@ -1,0 +1,36 @@
+"""Every variable states what changing it does, and the stage `changes` tests that or says why it cannot."""
+
+import itertools
+
+import pytest
+from promises import Promise, read_entries
+from soak import FAULTS, draw_steps
+from stack import REVERT
+from table import CASES, REFUSED, STACKS, UNTESTED
+
+
+def test_every_variable_states_the_effect_of_a_change():
+    assert len(read_entries()) > 200
+    assert [(entry.role, entry.variable) for entry in read_entries() if not entry.promise] == []
+
+
+def test_every_variable_is_changed_by_a_case_or_has_a_reason():
+    settings = {entry.variable for entry in read_entries() if entry.promise != Promise.ARGUMENT}
+    changed = {variable for case in CASES for variable in case.variables} & settings
+    assert sorted(itertools.chain(*UNTESTED.values())) == sorted(settings - changed)
+
+
+@pytest.mark.parametrize("stack", STACKS)
+def test_cases_have_unique_names_and_end_with_the_stacks_own_inventory(stack):
+    cases = [case for case in CASES if case.stack == stack]
+    assert len({case.name for case in cases}) == len(cases)
+    for case in cases:
+        edits = {key: value for step in case.steps if step.effect != REFUSED for key, value in step.edits.items()}
+        assert all(value == REVERT for value in edits.values()), case.name
+
+
+def test_soak_draws_every_case_and_fault_in_an_order_that_depends_only_on_the_seed():
+    cases = [case for case in CASES if case.stack == "sentinel"]
+    first, again, other = (list(itertools.islice(draw_steps(cases, [11, 12], seed), 3000)) for seed in (1, 1, 2))
+    assert first == again != other
+    assert {word.partition("@")[0] for word in first} == {*FAULTS, *(case.name for case in cases)}
