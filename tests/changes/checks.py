@@ -49,9 +49,10 @@ def settle(find_problems: Callable[[], list[str]], seconds: int = SETTLE_SECONDS
 
 
 def list_differences(before: Snapshot, after: Snapshot) -> list[str]:
-    differences = [f"- {fact}" for fact in before.facts - after.facts if not VOLATILE.search(fact)]
-    differences += [f"+ {fact}" for fact in after.facts - before.facts if not VOLATILE.search(fact)]
-    return sorted(differences, key=lambda line: line[2:])
+    """Compare the machines that are in both snapshots."""
+    machines = {fact.split()[0] for fact in before.facts} & {fact.split()[0] for fact in after.facts}
+    facts = [fact for fact in before.facts ^ after.facts if fact.split()[0] in machines and not VOLATILE.search(fact)]
+    return [f"{'+' if fact in after.facts else '-'} {fact}" for fact in sorted(facts)]
 
 
 def list_restarted(before: Snapshot, after: Snapshot) -> list[str]:
@@ -173,6 +174,7 @@ class Session:
     """
 
     stack: Stack
+    latest: Snapshot
     workloads: list[User] = dataclasses.field(default_factory=list)
     snapshots: dict[str, Snapshot] = dataclasses.field(default_factory=dict)
     excused: list[tuple[float, float]] = dataclasses.field(default_factory=list)
@@ -183,10 +185,10 @@ class Session:
         stack.provision()
         if stack.name == "citus":
             users.create_table(stack)
-            for playbook in ("", "citus_backup"):
-                done = stack.run(playbook)
-                assert done.code == 0, done.failure
-        return cls(stack, snapshots={"{}": stack.take_snapshot()})
+            stack.require_run()
+            stack.require_run("citus_backup")
+        first = stack.take_snapshot()
+        return cls(stack, first, snapshots={"{}": first})
 
     @contextlib.contextmanager
     def write(self, login: users.Login) -> Iterator[User]:
@@ -249,47 +251,51 @@ class Session:
         `interrupt` starts the step's run and interrupts it. The step then repeats the run.
         """
         stack = self.stack
-        print(f"  {describe(step)}", flush=True)
+        print(stack.log(f"  {describe(step)}\n"), end="", flush=True)
         if step.prepare:
             stack.app.run(stack.expand(step.prepare))
         with self.write_as_both_users() as both:
-            before = stack.take_snapshot()
+            before = self.latest = stack.take_snapshot()
             if step.effect == REFUSED:
                 problems = self._run_refused(step)
             else:
                 problems = self._run_operation(step) if step.operation else self._run_routine(step, interrupt)
-            after = stack.take_snapshot()
+            after = self.latest
             problems += [*check_effect(step, stack.expand(step.shows), before, after), *check_bystander(before, after)]
             unchanged = [user for user in both if user.login in users.list_logins(stack)]
             for user in unchanged if step.effect != RESTART and not step.operation else []:
                 if (count := users.count_longest_outage(user)) > TOLERATED_FAILURES:
                     problems.append(f"users: {user.login} failed {count} times in a row: {user.list_failures()[-1]}")
-            # The hosts of a refused change are as they were at the last full check.
-            problems += self.check_health(both, after) if problems or step.effect != REFUSED else []
+            # After a refusal that changed nothing, the hosts are as the previous step's checks found them.
+            is_as_before = step.effect == REFUSED and not problems
+            problems += self.check_users(both) if is_as_before else self.check_health(both, after)
         if not step.operation:
             earlier = self.snapshots.setdefault(json.dumps(stack.edits, sort_keys=True), after)
             problems += check_revert(earlier, after, self.reports)
         raise_if_any(problems)
         return unchanged
 
-    def _predict_and_run(self, playbook: str = "", *options: str, may_fail: bool = False) -> tuple[Run, list[str]]:
-        stack = self.stack
-        before = stack.take_snapshot()
-        predicted = stack.run(playbook, "--check", *options)
-        problems = [f"check mode: changed {line}" for line in list_differences(before, stack.take_snapshot())]
-        done = stack.run(playbook, *options)
-        problems += check_prediction(predicted, done, list_restarted(before, stack.take_snapshot()))
-        if done.code and not may_fail:
+    def _predict_and_run(self, step: Step) -> tuple[Run, list[str]]:
+        stack, before = self.stack, self.latest
+        options = ("-e", json.dumps(step.arguments))
+        predicted = stack.run(step.operation, "--check", *options)
+        # For a refusal, one comparison covers both runs.
+        checked = before if step.effect == REFUSED else stack.take_snapshot()
+        problems = [f"check mode: changed {line}" for line in list_differences(before, checked)]
+        done = stack.run(step.operation, *options)
+        self.latest = stack.take_snapshot()
+        problems += check_prediction(predicted, done, list_restarted(before, self.latest))
+        if done.code and step.effect != REFUSED:
             problems.append(f"effect: the run failed: {done.failure}")
-        self.reports += "\n".join(re.findall(r".*(?:note:|warning:|\[WARNING\]).*", done.output))
+        self.reports += "".join(re.findall(r".*(?:note:|warning:|\[WARNING\]).*\n", done.output))
         return done, problems
 
     def _run_routine(self, step: Step, interrupt: Callable[[Stack], None] | None) -> list[str]:
         self.stack.edit(step.edits)
         if interrupt:
             interrupt(self.stack)
-        options = ("-e", json.dumps(step.arguments))
-        problems = [problem for _ in range(step.runs) for problem in self._predict_and_run("", *options)[1]]
+            self.latest = self.stack.take_snapshot()
+        problems = [problem for _ in range(step.runs) for problem in self._predict_and_run(step)[1]]
         again = self.stack.run("", "--check")
         if again.code or again.changed_hosts:
             problems.append(f"check mode: reports changes after the run: {again.steps or again.failure}")
@@ -297,7 +303,7 @@ class Session:
 
     def _run_operation(self, step: Step) -> list[str]:
         self.stack.edit({**step.edits, **PENDING})
-        problems = self._predict_and_run(step.operation, "-e", json.dumps(step.arguments))[1]
+        problems = self._predict_and_run(step)[1]
         self.stack.edit(dict.fromkeys(PENDING, REVERT))
         return problems
 
@@ -308,7 +314,7 @@ class Session:
         old = {variable: stack.get(variable) for variable in variables}
         stack.edit(step.edits)
         new = {variable: stack.get(variable) for variable in variables}
-        done, problems = self._predict_and_run(may_fail=True)
+        done, problems = self._predict_and_run(step)
         if done.code:
             stack.edit(previous)
         return [*problems, *check_refusal(step, old, new, done)]

@@ -7,4 +7,4 @@ from promises import ROOT
 
 def pytest_addoption(parser):
     parser.addoption("--collection", type=Path, default=ROOT, help="the checkout from which to build the collection")
-    parser.addoption("--keep", action="store_true", help="keep the hosts, and do not split a batch that fails")
+    parser.addoption("--keep", action="store_true", help="reuse and keep the hosts, and split no batch that fails")

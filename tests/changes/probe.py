@@ -46,7 +46,7 @@ def add(kind, subject, details):
 def read_files():
     for top in ("/etc", "/srv", "/opt"):
         for directory, children, names in os.walk(top):
-            children[:] = [child for child in children if child not in ("shared", "archive", "alternatives")]
+            children[:] = [child for child in children if child not in ("shared", "archive", "alternatives", "certs")]
             for path in (Path(directory, name) for name in names):
                 if path.is_symlink():
                     add("link", path, [os.readlink(path)] if OWN_UNIT.search(path.name) else [])

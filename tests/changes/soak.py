@@ -13,6 +13,7 @@ Planned changes must also stay within the limits for write gaps, so use an idle 
 from __future__ import annotations
 
 import argparse
+import contextlib
 import functools
 import itertools
 import random
@@ -24,9 +25,9 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 import citus_packages  # noqa: E402 - requires the path above
 import faults  # noqa: E402
-from checks import Broken, Session, raise_if_any, settle  # noqa: E402
+from checks import SETTLE_SECONDS, Broken, Session, raise_if_any, settle  # noqa: E402
 from heartbeat import Heartbeat  # noqa: E402
-from stack import Machine, Stack, open_stack  # noqa: E402
+from stack import Machine, Stack, open_project  # noqa: E402
 from table import CASES, CITUS, CLUSTER, LIVE, REFUSED, SENTINEL, Case, Step  # noqa: E402
 
 GAP_LIMIT_SECONDS = {SENTINEL: 3, CLUSTER: 3, CITUS: 10}
@@ -62,12 +63,12 @@ def draw_steps(cases: Sequence[Case], machines: Sequence[int], seed: int) -> Ite
 
 def press_ctrl_c(task: int, stack: Stack) -> None:
     """Interrupt a routine run at a task, and wait until the hosts have finished the steps that they had begun."""
-    with stack.start() as process:
-        tasks = (line for line in process.stdout if line.startswith("TASK ["))
-        if line := next(itertools.islice(tasks, task - 1, None), ""):
-            print("    Ctrl-C at " + line.strip("* \n"), flush=True)
-            faults.press_ctrl_c(process)
-        process.communicate()
+    process = stack.start()
+    tasks = (line for line in map(stack.log, process.stdout) if line.startswith("TASK ["))
+    if line := next(itertools.islice(tasks, task - 1, None), ""):
+        print("    Ctrl-C at", line.strip("* \n"), flush=True)
+        faults.press_ctrl_c(process)
+    process.communicate(timeout=SETTLE_SECONDS)
 
     def find_modules() -> list[str]:
         return [each.name for each in stack.list_used_machines() if each.run("pgrep -f '[A]nsiballZ_'; true")]
@@ -142,17 +143,21 @@ def main() -> None:
     parser.add_argument("--minutes", type=float, default=30, help="begin no step after this time (default: 30)")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(10**6))
     parser.add_argument("--replay", nargs="+", metavar="STEP", help="take these steps instead of random ones")
-    parser.add_argument("--keep", action="store_true", help="keep the hosts")
+    parser.add_argument("--keep", action="store_true", help="reuse and keep the hosts")
     arguments = parser.parse_args()
     if arguments.stack == CITUS and not citus_packages.get_source().is_real:
         sys.exit("The soak test needs real Citus; see docs/development/lab.md#citus-packages.")
     if not arguments.replay:
         print(f"Seed: {arguments.seed}", flush=True)
-    try:
-        with open_stack(arguments.stack, keeps_hosts=arguments.keep) as stack:
+    with open_project() as project, contextlib.ExitStack() as cleanup:
+        stack = Stack(arguments.stack, project)
+        if not arguments.keep:
+            stack.remove_machines()
+            cleanup.callback(stack.remove_machines)
+        try:
             soak(stack, arguments)
-    except Broken as error:
-        sys.exit(f"FAILED\n{error}\nAnsible's output is in lab/.state/changes-{arguments.stack}.log.")
+        except Broken as error:
+            sys.exit(f"FAILED\n{error}\nAnsible's output is in {stack.directory}/ansible.log.")
 
 
 if __name__ == "__main__":

@@ -9,9 +9,11 @@ import functools
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 from collections.abc import Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
@@ -20,6 +22,7 @@ from pathlib import Path
 import faults
 import yaml
 from deep_merge import deep_merge
+from plays import Play
 from projects import Project
 from promises import ROOT, get_entry
 
@@ -89,10 +92,12 @@ class Machine:
 class Stack:
     """`edits` are the differences from the inventory in stacks/: {variable: value} and {"group/host": variables}."""
 
-    def __init__(self, name: str, directory: Path, collection: Path = ROOT) -> None:
+    def __init__(self, name: str, project: Project) -> None:
         self.name = name
         self.network = NETWORKS[name]
-        self.directory = directory
+        self.project = project
+        # Has the inventory with its CA, and the log.
+        self.directory = ROOT / "lab/.state/changes" / name
         self.edits: dict[str, object] = {}
         parts = ["common", name] if name == "citus" else ["common", "redis", name]
         documents = [yaml.safe_load((HERE / f"stacks/{part}.yml").read_text(encoding="utf-8")) for part in parts]
@@ -100,12 +105,9 @@ class Stack:
         self._base = functools.reduce(deep_merge, [*documents, {"all": {"vars": lab}}])
         self.machines = {number: self._build_machine(number) for number in sorted({*self._list_used_numbers(), SPARE})}
         self.app = self.machines[APP]
-        self.project = Project(directory, "hosts.yml", {}, collection)
-        # Ansible's default collections path.
-        (directory / ".ansible/collections").symlink_to(directory / "collections")
-        (directory / "routine.yml").write_text(yaml.dump(ROUTINE))
-        for file_name, text in FILES.items():
-            (directory / file_name).write_text(text)
+        self.directory.mkdir(parents=True, exist_ok=True)
+        for file_name, text in {**FILES, "ansible.log": ""}.items():
+            (self.directory / file_name).write_text(text)
 
     def _build_machine(self, number: int) -> Machine:
         name = "app1" if number == APP else f"m{number}"
@@ -127,8 +129,8 @@ class Stack:
         return {int(host["ansible_host"].rpartition(".")[2]) for host in hosts if "ansible_host" in host}
 
     def expand(self, value):
-        """Replace NET with the stack's network and PROJECT with the project's directory."""
-        return json.loads(json.dumps(value).replace("NET.", f"{self.network}.").replace("PROJECT", str(self.directory)))
+        """Replace NET with the stack's network and INVENTORY with the inventory's directory."""
+        return json.loads(json.dumps(value).replace("NET.", f"{self.network}.").replace("INVENTORY", str(self.directory)))
 
     @property
     def inventory(self) -> dict:
@@ -154,17 +156,27 @@ class Stack:
         self.edits = {key: value for key, value in {**self.edits, **edits}.items() if value != REVERT}
         (self.directory / "hosts.yml").write_text(yaml.dump(self.inventory, sort_keys=False))
 
-    def start(self, playbook: str = "", *options: str) -> subprocess.Popen:
+    def start(self, playbook: str = "", *options: str) -> Play:
         """Start one of the collection's playbooks, or by default the routine run: `site` and `app_env`."""
         name = f"cistern.core.{playbook}" if playbook else "routine.yml"
-        return self.project.start("ansible-playbook", "-i", "hosts.yml", name, *options)
+        return Play(["-i", str(self.directory / "hosts.yml"), name, *options], self.project)
+
+    def log(self, line: str) -> str:
+        with open(self.directory / "ansible.log", "a", encoding="utf-8") as file:
+            file.write(f"{time.strftime('%T')} {line}")
+        return line
 
     def run(self, playbook: str = "", *options: str) -> Run:
         began = time.monotonic()
         process = self.start(playbook, *options)
-        output = process.communicate(timeout=RUN_TIMEOUT_SECONDS)[0]
+        timer = threading.Timer(RUN_TIMEOUT_SECONDS, faults.kill_run, [process])
+        timer.daemon = True
+        timer.start()
+        output = "".join(self.log(line) for line in process.stdout)
+        process.wait()
+        timer.cancel()
         label = " ".join([playbook or "routine run", *(option for option in options if option == "--check")])
-        print(f"    {label}: exit {process.returncode}, {time.monotonic() - began:.0f} s", flush=True)
+        print(self.log(f"    {label}: exit {process.returncode}, {time.monotonic() - began:.0f} s\n"), end="", flush=True)
         return Run(process.returncode, output)
 
     def list_used_machines(self) -> list[Machine]:
@@ -190,29 +202,30 @@ class Stack:
         path.write_text(yaml.dump({"all": {"hosts": hosts}, "archive": {"hosts": {"app1": None}}}))
         subprocess.run([sys.executable, *command, path], cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
 
-    def provision(self) -> None:
-        """Create new machines with the stack's own inventory."""
-        self.edits = {}
-        self.edit({})
+    def remove_machines(self) -> None:
         self.run_lab_script("lab/hosts.py", "down", "-i")
+        shutil.rmtree(self.directory / ".cistern-pki", ignore_errors=True)
+
+    def provision(self) -> None:
+        """Apply the stack's own inventory, creating the machines that do not exist."""
+        self.edit(dict.fromkeys(self.edits, REVERT))
         self.run_lab_script("lab/hosts.py", "up", "-i")
         if self.name == "citus":
             self.run_lab_script("tests/support/citus_archive.py")
             self.run_lab_script("tests/support/patroni_archive.py")
-        done = self.run()
+        self.require_run()
+
+    def require_run(self, playbook: str = "") -> None:
+        done = self.run(playbook)
         assert done.code == 0, done.failure
 
 
 @contextlib.contextmanager
-def open_stack(name: str, collection: Path = ROOT, keeps_hosts: bool = False) -> Iterator[Stack]:
-    """Yield a stack without hosts, and remove its hosts afterwards. Its ansible.log is kept in lab/.state."""
-    with tempfile.TemporaryDirectory(prefix="cistern-") as directory:
-        log = ROOT / f"lab/.state/changes-{name}.log"
-        log.write_text("")
-        Path(directory, "ansible.log").symlink_to(log)
-        stack = Stack(name, Path(directory), collection)
-        try:
-            yield stack
-        finally:
-            if not keeps_hosts:
-                stack.run_lab_script("lab/hosts.py", "down", "-i")
+def open_project(collection: Path = ROOT) -> Iterator[Project]:
+    """Yield a project that has the collection built from a checkout, and the playbook of the routine run."""
+    with tempfile.TemporaryDirectory(prefix="cistern-") as name:
+        project = Project(Path(name), "", {}, collection)
+        # Ansible's default collections path.
+        (project.directory / ".ansible/collections").symlink_to(project.directory / "collections")
+        (project.directory / "routine.yml").write_text(yaml.dump(ROUTINE))
+        yield project

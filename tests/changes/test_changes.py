@@ -7,7 +7,7 @@ from collections.abc import Sequence
 import citus_packages
 import pytest
 from checks import Broken, Session
-from stack import REVERT, open_stack
+from stack import REVERT, Stack, open_project
 from table import CASES, LIVE, STACKS, Case, Step, build_batches, merge_steps
 
 
@@ -34,6 +34,7 @@ class Lab:
             self.session.snapshots = {}
             self.session.take_step(Step(LIVE))
         except (Broken, TimeoutError):
+            self.stack.remove_machines()
             self.session = Session.provision(self.stack)
 
     def find_culprits(self, batch: Sequence[Case]) -> list[str]:
@@ -49,12 +50,21 @@ class Lab:
         return culprits
 
 
+@pytest.fixture(scope="session")
+def project(pytestconfig):
+    with open_project(pytestconfig.getoption("collection")) as opened:
+        yield opened
+
+
 @pytest.fixture(scope="module")
-def lab(request, pytestconfig):
+def lab(request, project, pytestconfig):
     if request.param == "citus" and not citus_packages.get_source().is_real:
         pytest.skip("the mock Citus keeps all rows on the coordinator")
-    with open_stack(request.param, pytestconfig.getoption("collection"), pytestconfig.getoption("keep")) as stack:
-        yield Lab(stack)
+    stack = Stack(request.param, project)
+    if not pytestconfig.getoption("keep"):
+        stack.remove_machines()
+        request.addfinalizer(stack.remove_machines)
+    return Lab(stack)
 
 
 def pytest_generate_tests(metafunc):

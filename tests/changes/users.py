@@ -166,8 +166,8 @@ def create_table(stack: Stack) -> None:
     """Create the table of the Citus workload, as the application's migration would."""
     with connect(stack, list_logins(stack)[0]) as user, psycopg.connect(**user.load.connection_options) as connection:
         key = "conversation_id bigint, message_id bigint, PRIMARY KEY (conversation_id, message_id)"
-        connection.execute(f"CREATE TABLE messages (sender_id bigint, body text, {key})")
-        connection.execute("CREATE TABLE countries (code text PRIMARY KEY)")
+        connection.execute(f"CREATE TABLE IF NOT EXISTS messages (sender_id bigint, body text, {key})")
+        connection.execute("CREATE TABLE IF NOT EXISTS countries (code text PRIMARY KEY)")
 
 
 def is_writing(user: User, since: float) -> bool:

@@ -5,15 +5,18 @@ modules.
 """
 
 import atexit
+import contextlib
 import functools
 import importlib.machinery
 import io
 import multiprocessing
+import multiprocessing.forkserver
 import multiprocessing.reduction
 import os
 import subprocess
 import sys
 import threading
+from unittest import mock
 
 import faults
 import instances
@@ -33,13 +36,21 @@ CONFIGURATION = {
 
 
 class Play:
-    """A playbook run with a subset of the subprocess.Popen interface. Its workers run in their own sessions."""
+    """A playbook run with a subset of the subprocess.Popen interface. Its workers run in their own sessions.
 
-    def __init__(self, arguments):
+    It runs in the checkout, or in a `project` of projects.py. All runs of one process must use the same, because
+    the fork server reads Ansible's configuration once.
+    """
+
+    def __init__(self, arguments, project=None):
+        if not project:
+            os.environ.update(CONFIGURATION)
+        directory = project.directory if project else instances.ROOT
+        environment = project.environment if project else dict(os.environ)
         read_end, write_end = os.pipe()
         output = multiprocessing.reduction.DupFd(write_end)
-        self._process = _get_fork_server().Process(
-            target=_run_playbook_in_child, args=(arguments, dict(os.environ), output)
+        self._process = _get_fork_server(project).Process(
+            target=_run_playbook_in_child, args=(arguments, directory, environment, output)
         )
         self._process.start()
         # A failed test may leave the run behind, which would prevent pytest from exiting.
@@ -82,11 +93,12 @@ class Play:
 
 
 @functools.cache
-def _get_fork_server():
-    # Ansible reads its configuration on import.
-    os.environ.update(CONFIGURATION)
+def _get_fork_server(project):
     context = multiprocessing.get_context("forkserver")
     context.set_forkserver_preload(list(PRELOADED_MODULES))
+    if project:
+        with mock.patch.dict(os.environ, project.environment, clear=True), contextlib.chdir(project.directory):
+            multiprocessing.forkserver.ensure_running()
     return context
 
 
@@ -105,9 +117,9 @@ def _cache_collection_bytecode():
     Loader.get_code = get_code
 
 
-def _run_playbook_in_child(arguments, environment, output):
+def _run_playbook_in_child(arguments, directory, environment, output):
     os.setsid()
-    os.chdir(instances.ROOT)
+    os.chdir(directory)
     os.environ.clear()
     os.environ.update(environment)
     descriptor = output.detach()

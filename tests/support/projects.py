@@ -15,6 +15,8 @@ class Project:
 
     def __init__(self, directory, inventory, vault, source=ROOT):
         self.directory, self.inventory = directory, inventory
+        path = f"{Path(sys.executable).parent}:{os.defpath}"
+        self.environment = {"PATH": path, "HOME": str(directory), "LC_ALL": "C.UTF-8", "CISTERN_STEP_CODES": "1"}
         self.call("ansible-galaxy", "collection", "build", source)
         [tarball] = directory.glob("*.tar.gz")
         self.call("ansible-galaxy", "collection", "install", "--no-deps", "--offline", "-p", "collections", tarball)
@@ -22,23 +24,13 @@ class Project:
         (directory / "vault.yml").write_text(yaml.dump(vault))
         self.call("ansible-vault", "encrypt", "--vault-password-file=password", "vault.yml")
 
-    def start(self, *command):
-        """Start a command in the project, in its own process group. Ansible appends its output to ansible.log."""
-        path = f"{Path(sys.executable).parent}:{os.defpath}"
-        environment = {"PATH": path, "HOME": str(self.directory), "LC_ALL": "C.UTF-8"}
-        environment |= {"ANSIBLE_LOG_PATH": str(self.directory / "ansible.log"), "CISTERN_STEP_CODES": "1"}
-        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-        return subprocess.Popen(command, cwd=self.directory, env=environment, text=True, process_group=0, **pipes)
-
     def call(self, *command, fails=False):
-        """Run a command in the project and return its output."""
-        with self.start(*command) as process:
-            try:
-                output = process.communicate(timeout=1800)[0]
-            finally:
-                process.kill()
-        assert bool(process.returncode) == fails, output[-5000:]
-        return output
+        """Run a command in the project and return its output. Ansible also appends that to ansible.log."""
+        environment = self.environment | {"ANSIBLE_LOG_PATH": str(self.directory / "ansible.log")}
+        pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        done = subprocess.run(command, cwd=self.directory, env=environment, text=True, timeout=1800, **pipes)
+        assert bool(done.returncode) == fails, done.stdout[-5000:]
+        return done.stdout
 
     def run(self, plays, *options, fails=False):
         (self.directory / "site.yml").write_text(yaml.dump(plays))

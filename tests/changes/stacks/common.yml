@@ -8,7 +8,6 @@ all:
     cistern_monitoring: true
     cistern_firewall: true
     firewall_allow: [NET.1]
-    monitoring_scrape_interval: 5s
 redis:
   children:
     other:
