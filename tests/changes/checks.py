@@ -17,7 +17,8 @@ from table import REFUSED, RESTART, SENTINEL_RESTART, Step
 from users import User
 
 # The unrelated deployment has this change pending during each operation.
-PENDING = {"other/other1": {"redis_host_config": {"hz": 77, "databases": 7}}}
+PENDING_BACKUP = {"repository": "/var/backups/other", "password": "throw-away-of-the-other-repository"}
+PENDING = {"other/other1": {"redis_host_config": {"hz": 77, "databases": 7}, "redis_backup": PENDING_BACKUP}}
 BYSTANDER = "redis-other"
 # A reload of the proxy closes connections, so one attempt can fail. The next one reconnects.
 TOLERATED_FAILURES = 2

@@ -1,5 +1,5 @@
 # Merged into every stack. NET is the stack's /24 network, whose address 1 is the controller.
-# The machine app1 also runs Prometheus, the backup and package servers, and `other`, a deployment that no step may touch.
+# The machine app1 also runs Prometheus and the backup and package servers. No step may touch the deployment `other`.
 all:
   vars:
     ansible_user: ops

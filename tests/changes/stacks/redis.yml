@@ -21,5 +21,8 @@ orders:
       # The checks start the jobs.
       schedule: yearly
       verify: yearly
+other:
+  hosts:
+    other1: {ansible_host: NET.11}
 app:
   vars: {app_env_deployment: orders, app_env_redis_user: shop}
