@@ -146,7 +146,8 @@ def check_citus_backup(stack: Stack, after: Snapshot) -> Iterator[str]:
 def check_doctor(stack: Stack, are_users_writing: bool) -> Iterator[str]:
     path = stack.directory / "doctor.json"
     path.unlink(missing_ok=True)
-    done = stack.run("doctor", "-e", json.dumps({"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS}))
+    arguments = {"doctor_json": str(path), "doctor_thresholds": RELAXED_THRESHOLDS, "doctor_timeout": SETTLE_SECONDS}
+    done = stack.run("doctor", "-e", json.dumps(arguments))
     if not path.exists():
         yield f"doctor: {done.failure}"
         return

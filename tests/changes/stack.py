@@ -130,7 +130,9 @@ class Stack:
 
     def expand(self, value):
         """Replace NET with the stack's network and INVENTORY with the inventory's directory."""
-        return json.loads(json.dumps(value).replace("NET.", f"{self.network}.").replace("INVENTORY", str(self.directory)))
+        return json.loads(
+            json.dumps(value).replace("NET.", f"{self.network}.").replace("INVENTORY", str(self.directory))
+        )
 
     @property
     def inventory(self) -> dict:
@@ -176,7 +178,9 @@ class Stack:
         process.wait()
         timer.cancel()
         label = " ".join([playbook or "routine run", *(option for option in options if option == "--check")])
-        print(self.log(f"    {label}: exit {process.returncode}, {time.monotonic() - began:.0f} s\n"), end="", flush=True)
+        print(
+            self.log(f"    {label}: exit {process.returncode}, {time.monotonic() - began:.0f} s\n"), end="", flush=True
+        )
         return Run(process.returncode, output)
 
     def list_used_machines(self) -> list[Machine]:

@@ -122,7 +122,9 @@ FULL = {"maxmemory": "64mb", "maxmemory-policy": "noeviction", "appendonly": Tru
 COUNTRY = {"key": "country:{code}", "type": "string", "ttl": 1800}
 WARMED = COUNTRY | {"warm": {"sql": "SELECT 'at' AS code, 'Austria' AS value", "every": "10min"}}
 RECEIVER = {"name": "shop", "webhook_configs": [{"url": "http://127.0.0.1:9/alerts"}]}
-SOURCE = "systemd-run --collect --unit source redis-server --port 7000 --dir /tmp --requirepass throw-away-of-the-source"
+SOURCE = (
+    "systemd-run --collect --unit source redis-server --port 7000 --dir /tmp --requirepass throw-away-of-the-source"
+)
 COPY = {
     "ansible_host": "NET.11",
     "redis_deployment": "copy",
