@@ -187,8 +187,11 @@ class Session:
         stack.provision()
         if stack.name == "citus":
             users.create_table(stack)
-            stack.require_run()
             stack.require_run("citus_backup")
+        return cls.begin(stack)
+
+    @classmethod
+    def begin(cls, stack: Stack) -> Session:
         first = stack.take_snapshot()
         return cls(stack, first, snapshots={"{}": first})
 

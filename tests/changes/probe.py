@@ -63,7 +63,8 @@ def read_files():
 def read_redis(path):
     import redis
 
-    conf = {words[0]: words[1:] for words in (shlex.split(line, True) for line in open(path)) if words}
+    lines = [shlex.split(line, comments=True) for line in Path(path).read_text().splitlines()]
+    conf = {words[0]: words[1:] for words in lines if words}
     options = {"host": conf["bind"][0], "port": int(conf.get("port", [6379])[0]), "socket_timeout": 10}
     if not options["port"]:
         options.update(port=int(conf["tls-port"][0]), ssl=True, ssl_cert_reqs=None)

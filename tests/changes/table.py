@@ -148,6 +148,7 @@ WARMING |= {"cache_warm_timeout": 1235, "cache_warm_query_timeout": 123, "cache_
 
 def list_standalone_cases() -> list[Case]:
     at = functools.partial(change, STANDALONE)
+    everywhere = {"cistern_target": "all", "cistern_monitoring": True}
     removal = {"cistern_target": "copy", "cistern_confirm": "copy", "redis_remove_data": True}
     return [
         at("redis_config", {"hz": 20}, {"hz": 30}, shows="redis: hz {0[hz]}", effect=LIVE),
@@ -210,8 +211,8 @@ def list_standalone_cases() -> list[Case]:
             Step(LIVE, dict.fromkeys(RETENTION, REVERT)),
         ]),
         Case("cistern_monitoring", STANDALONE, [
-            Step(REFUSED, {"cistern_monitoring": DELETE}),
-            Step(LIVE, {"cistern_monitoring": False}, operation="monitoring_remove", arguments={"cistern_target": "all"}),
+            Step(REFUSED, {"cistern_monitoring": False}),
+            Step(LIVE, {"cistern_monitoring": False}, operation="monitoring_remove", arguments=everywhere),
             Step(LIVE),
             Step(LIVE, {"cistern_monitoring": REVERT}),
         ]),
@@ -235,6 +236,7 @@ def list_standalone_cases() -> list[Case]:
 
 def list_sentinel_cases() -> list[Case]:
     at = functools.partial(change, SENTINEL)
+    on_sentinels = functools.partial(at, effect=SENTINEL_RESTART)
     new_shop = SHOP | {"password": "throw-away-2-of-the-shop"}
     return [
         at("redis_config", {"hz": 20}, shows="redis: hz 20", effect=LIVE),
@@ -247,17 +249,17 @@ def list_sentinel_cases() -> list[Case]:
         at("redis_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("redis_proxy_metrics_port", 8415, shows=":{}: open"),
         at("monitoring_scrape_sentinels", False),
-        at("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="{}", effect=SENTINEL_RESTART),
-        at("redis_sentinel_notification_script", "INVENTORY/notify.sh", shows="notification-script", effect=SENTINEL_RESTART),
-        at("redis_sentinel_reconfig_script", "INVENTORY/notify.sh", shows="client-reconfig-script", effect=SENTINEL_RESTART),
-        at("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:26400", effect=SENTINEL_RESTART),
+        on_sentinels("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="{}"),
+        on_sentinels("redis_sentinel_notification_script", "INVENTORY/notify.sh", shows="notification-script"),
+        on_sentinels("redis_sentinel_reconfig_script", "INVENTORY/notify.sh", shows="client-reconfig-script"),
+        on_sentinels("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:26400"),
         at("redis_log_file", "/var/log/orders/redis.log", shows="redis: logfile {}"),
         at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
         at("redis_sentinel_password", "throw-away-2-of-the-sentinels", alone=True),
         at("redis_sentinel_admin_password", "throw-away-of-the-sentinel-admin", shows="{}", alone=True),
         at("redis_users", [new_shop, REDIS_BILLING], shows="shop:throw-away-2", alone=True),
-        at("redis_sentinel_port", 26401, shows="NET.11:{}: open", alone=True, effect=SENTINEL_RESTART),
-        at("redis_sentinel_anonymous_discovery", True, shows="default on nopass", alone=True, effect=SENTINEL_RESTART),
+        on_sentinels("redis_sentinel_port", 26401, shows="NET.11:{}: open", alone=True),
+        on_sentinels("redis_sentinel_anonymous_discovery", True, shows="default on nopass", alone=True),
         at("redis_proxy_listeners", [{"deployment": "orders", "port": 6403}], shows=":6403: open", alone=True),
         Case("redis_tls", SENTINEL, [
             Step(SENTINEL_RESTART, TLS, ["redis: port 0", "DNS:orders.example.com"], runs=3),
@@ -291,11 +293,12 @@ def list_cluster_cases() -> list[Case]:
 
 def list_citus_cases() -> list[Case]:
     at = functools.partial(change, CITUS)
+    regrouped = {f"citus_worker/node{number}": {"citus_group": 5} for number in (3, 4)}
     settings = {"shared_buffers": "32MB", "work_mem": "5MB"}
     tables = {"messages": {"column": "conversation_id", "shard_count": 4}, "countries": {"type": "reference"}}
     return [
         at("citus_config", settings, shows="setting work_mem 5MB", effect=LIVE),
-        at("citus_group_config", {"maintenance_work_mem": "33MB"}, shows="setting maintenance_work_mem 33MB", effect=LIVE),
+        at("citus_group_config", {"lock_timeout": "33s"}, shows="setting lock_timeout 33s", effect=LIVE),
         at("citus_host_config", {"temp_buffers": "9MB"}, shows="setting temp_buffers 9MB", effect=LIVE),
         at("citus_patroni_config", {"maximum_lag_on_failover": 123456}, shows="maximum_lag_on_failover 123456"),
         at("citus_client_networks", ["NET.21/32", "NET.98/32"], shows="NET.98"),
@@ -350,7 +353,7 @@ def list_citus_cases() -> list[Case]:
         at("postgresql_version", "16"),
         at("etcd_client_port", 2389),
         at("etcd_peer_port", 2390),
-        Case("citus_group-refused", CITUS, [Step(REFUSED, {f"citus_worker/node{n}": {"citus_group": 5} for n in (3, 4)})]),
+        Case("citus_group-refused", CITUS, [Step(REFUSED, regrouped)]),
         operate(CITUS, "citus_restart", RESTART),
         operate(CITUS, "citus_switchover", RESTART, target="node1"),
         operate(CITUS, "citus_backup", LIVE),

@@ -8,14 +8,15 @@ import citus_packages
 import pytest
 from checks import Broken, Session
 from stack import REVERT, Stack, open_project
-from table import CASES, LIVE, STACKS, Case, Step, build_batches, merge_steps
+from table import CASES, STACKS, Case, build_batches, merge_steps
 
 
 class Lab:
     """The session of a stack. After a failure, it returns to the stack's own inventory, if necessary on new hosts."""
 
-    def __init__(self, stack):
+    def __init__(self, stack: Stack, keeps_hosts: bool) -> None:
         self.stack = stack
+        self.keeps_hosts = keeps_hosts
         self.session = Session.provision(stack)
         self.has_failed = False
 
@@ -29,13 +30,13 @@ class Lab:
 
     def _recover(self) -> None:
         self.stack.edit(dict.fromkeys(self.stack.edits, REVERT))
-        try:
-            self.stack.run()
-            self.session.snapshots = {}
-            self.session.take_step(Step(LIVE))
-        except (Broken, TimeoutError):
-            self.stack.remove_machines()
-            self.session = Session.provision(self.stack)
+        if self.stack.run().code == 0:
+            self.session = Session.begin(self.stack)
+            return
+        if self.keeps_hosts:
+            pytest.exit("The stack's own inventory no longer applies to the hosts.", returncode=1)
+        self.stack.remove_machines()
+        self.session = Session.provision(self.stack)
 
     def find_culprits(self, batch: Sequence[Case]) -> list[str]:
         """Return the names of the cases in a failed batch that also fail alone."""
@@ -64,7 +65,7 @@ def lab(request, project, pytestconfig):
     if not pytestconfig.getoption("keep"):
         stack.remove_machines()
         request.addfinalizer(stack.remove_machines)
-    return Lab(stack)
+    return Lab(stack, pytestconfig.getoption("keep"))
 
 
 def pytest_generate_tests(metafunc):

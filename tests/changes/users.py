@@ -167,6 +167,8 @@ def create_table(stack: Stack) -> None:
     with connect(stack, list_logins(stack)[0]) as user, psycopg.connect(**user.load.connection_options) as connection:
         key = "conversation_id bigint, message_id bigint, PRIMARY KEY (conversation_id, message_id)"
         connection.execute(f"CREATE TABLE IF NOT EXISTS messages (sender_id bigint, body text, {key})")
+        if not connection.execute("SELECT FROM pg_dist_partition").rowcount:
+            connection.execute("SELECT create_distributed_table('messages', 'conversation_id', shard_count => 4)")
         connection.execute("CREATE TABLE IF NOT EXISTS countries (code text PRIMARY KEY)")
 
 
