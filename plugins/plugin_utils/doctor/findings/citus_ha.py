@@ -88,10 +88,16 @@ def _get_patroni_view(case: Diagnosis, hosts: Iterable[str]) -> Group | None:
 def _find_primaries(case: Diagnosis, hosts: Sequence[str]) -> list[str]:
     """Return the `hosts` that run as PostgreSQL primaries.
 
-    If there are none, return the leader that Patroni reports, provided that the doctor has not inspected that host.
+    If there are none, return the leader that Patroni reports, provided that the doctor has no evidence against it.
     """
     running, view = [host for host in hosts if _get_role(case, host) == "primary"], _get_patroni_view(case, hosts)
-    return running or [host for host in hosts if view and host == view.leader and not _get_member(case, host)]
+    return running or [host for host in hosts if view and host == view.leader and _may_be_primary(case, host)]
+
+
+def _may_be_primary(case: Diagnosis, host: str) -> bool:
+    """Whether the host was not inspected, or its busy server answered all queries except the one for its role."""
+    state = case.get_evidence(host).citus
+    return not (state and state.member) or (state.member.role is None and bool(state.metadata and state.metadata.nodes))
 
 
 def _select_reporting_host(case: Diagnosis, hosts: Sequence[str]) -> str:

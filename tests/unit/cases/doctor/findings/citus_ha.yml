@@ -71,6 +71,17 @@ citus-no-primary:
     have:
       db4: gone
 
+citus-no-primary.slow-query:
+  fires:
+    have:
+      db3: {citus: {member: {group: {leader: ''}}}}
+      db4: {citus: {member: {role: null, group: {leader: ''}}}}
+    findings: [db3 CITUS_NO_PRIMARY]
+    finding: {message: [1]}
+  quiet:
+    have:
+      db4: {citus: {member: {role: null}}}
+
 citus-node-address-changed:
   fires:
     have:
