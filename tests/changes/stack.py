@@ -63,8 +63,9 @@ class Run:
 
     @property
     def failure(self) -> str:
-        found = re.findall(r"^(?:fatal|failed|\[ERROR\]).*", self.output, re.MULTILINE)
-        return "\n".join(line[:1500] for line in found[:3]) or self.output[-1500:]
+        """The results of the first failed task."""
+        found = re.search(r"^(?:fatal|failed): .*?(?=^TASK |^PLAY |\Z)", self.output, re.MULTILINE | re.DOTALL)
+        return " ".join((found[0] if found else self.output[-1500:]).split())[:3000]
 
 
 @dataclasses.dataclass(frozen=True)
