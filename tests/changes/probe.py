@@ -54,7 +54,7 @@ def read_files():
                 text = path.read_text(errors="replace")
                 if OWN_FILE.search(str(path)) or "Written by Cistern" in text[:500] or "/prometheus/" in str(path):
                     add("file", path, [f"{path.owner()}:{path.group()} {path.stat().st_mode & 0o7777:o}"])
-                    if path.name == "server.crt":
+                    if path.suffix == ".crt":
                         add("line", path, run("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", path))
                     elif "-----BEGIN" not in text and "/dashboards/" not in str(path):
                         add("line", path, text.splitlines())

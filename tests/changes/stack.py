@@ -28,8 +28,8 @@ from promises import ROOT, get_entry
 
 HERE = Path(__file__).parent
 NETWORKS = {"standalone": "10.213.81", "sentinel": "10.213.82", "cluster": "10.213.83", "citus": "10.213.84"}
-# The last part of each machine's address. Steps add the spare machine to the inventory.
-APP, SPARE = 21, 15
+# The last part of each machine's address. A step adds the spare machines to the Citus stack.
+APP, SPARES = 21, (15, 16)
 # The group whose variables the steps edit, by role. The others are set for all hosts.
 GROUPS = {"redis": "orders", "cache": "orders", "citus": "citus", "etcd": "citus"}
 GROUPS |= dict.fromkeys(("redis_proxy", "citus_proxy", "app_env"), "app")
@@ -104,7 +104,8 @@ class Stack:
         documents = [yaml.safe_load((HERE / f"stacks/{part}.yml").read_text(encoding="utf-8")) for part in parts]
         lab = {"lab_state": str(ROOT / "lab/.state"), "lab_citus_version": os.environ.get("CITUS_TEST_VERSION", "13.2")}
         self._base = functools.reduce(deep_merge, [*documents, {"all": {"vars": lab}}])
-        self.machines = {number: self._build_machine(number) for number in sorted({*self._list_used_numbers(), SPARE})}
+        numbers = sorted({*self._list_used_numbers(), *(SPARES if name == "citus" else ())})
+        self.machines = {number: self._build_machine(number) for number in numbers}
         self.app = self.machines[APP]
         self.directory.mkdir(parents=True, exist_ok=True)
         for file_name, text in {**FILES, "ansible.log": ""}.items():

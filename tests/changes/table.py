@@ -134,7 +134,7 @@ COPY = {
     "redis_config": {"maxmemory": "32mb"},
     "redis_external_primary": {"host": "NET.21", "port": 7000, "password": "throw-away-of-the-source"},
 }
-WORKER = {"ansible_host": "NET.15", "citus_group": 2}
+WORKERS = {f"citus_worker/node{number}": {"ansible_host": f"NET.1{number}", "citus_group": 2} for number in (5, 6)}
 
 TLS = {"redis_tls": "required", "redis_certificate_names": ["orders.example.com"], "redis_certificate_days": 90}
 POOL = {"citus_pgbouncer_pool_mode": "transaction", "citus_pgbouncer_pool_size": 23}
@@ -245,7 +245,7 @@ def list_sentinel_cases() -> list[Case]:
         at("redis_sentinel_deployments", ["orders"]),
         at("redis_initial_primary", "node3"),
         at("redis_start_guard_timeout", 47, shows="47"),
-        at("redis_proxy_max_connections", 1234, shows="maxconn {}"),
+        at("redis_proxy_max_connections", 1234, shows="maxconn 1334"),
         at("redis_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("redis_proxy_metrics_port", 8415, shows=":{}: open"),
         at("monitoring_scrape_sentinels", False),
@@ -318,7 +318,7 @@ def list_citus_cases() -> list[Case]:
         at("citus_certificate_names", ["orders.example.com"], shows="DNS:orders.example.com"),
         at("citus_certificate_days", 90),
         at("etcd_metrics_port", 2391, shows=":{}: open"),
-        at("citus_proxy_max_connections", 1234, shows="maxconn {}"),
+        at("citus_proxy_max_connections", 1234, shows="maxconn 1334"),
         at("citus_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("citus_proxy_metrics_port", 8416, shows=":{}: open"),
         at("monitoring_postgresql_exporter_port", 9287, shows=":{}: open"),
@@ -336,9 +336,9 @@ def list_citus_cases() -> list[Case]:
             Step(LIVE, dict.fromkeys([*POOL, "citus_pgbouncer", "citus_pgbouncer_port"], REVERT)),
         ]),
         Case("citus_node_state", CITUS, [
-            Step(LIVE, {"citus_worker/node5": WORKER}, ["group 2"]),
-            Step(LIVE, {"citus_worker/node5": WORKER | {"citus_node_state": "absent"}}),
-            Step(LIVE, {"citus_worker/node5": REVERT}),
+            Step(LIVE, WORKERS, ["group 2"]),
+            Step(LIVE, {key: host | {"citus_node_state": "absent"} for key, host in WORKERS.items()}),
+            Step(LIVE, dict.fromkeys(WORKERS, REVERT)),
         ]),
         at("citus_user", "store"),
         at("citus_database", DELETE),

@@ -25,12 +25,10 @@ class Mode(typing.NamedTuple):
 
 
 STANDALONE = Mode("standalone", False, False, False, False, SERVER, False)
-_MODES = (
-    STANDALONE,
-    Mode("replication", True, False, False, True, PRIMARY, False),
-    Mode("sentinel", True, True, False, True, SENTINELS, True),
-    Mode("cluster", False, False, True, True, NODES, True),
-)
+REPLICATION = Mode("replication", True, False, False, True, PRIMARY, False)
+SENTINEL = Mode("sentinel", True, True, False, True, SENTINELS, True)
+CLUSTER = Mode("cluster", False, False, True, True, NODES, True)
+_MODES = (STANDALONE, REPLICATION, SENTINEL, CLUSTER)
 NAMES = tuple(mode.name for mode in _MODES)
 LINKED = tuple(mode.name for mode in _MODES if mode.linked)
 SHARDED = tuple(mode.name for mode in _MODES if mode.has_slots)

@@ -52,20 +52,6 @@ def keep_previous_passwords(
     return [keep(user) if user.name == USER and USER not in removed else user for user in users]
 
 
-def list_login_notes(deployment: str, users: Sequence[acl.User], has_login: bool) -> Iterator[Finding]:
-    """Yield notes about the proxies' login on an instance. `has_login` is whether USER exists before the run."""
-    login = next((user for user in users if user.name == USER), None)
-    if login and len(login.digests) > 1:
-        yield Finding(
-            "REDIS_PROXY_OLD_PASSWORD",
-            f"the user {USER} also accepts its password from before the change of redis_password, so that every proxy "
-            "keeps working. This user cannot access keys",
-            f"To revoke that password, run cistern.core.redis_rotate -e cistern_target={deployment}",
-        )
-    elif has_login and not login:
-        yield haproxy.describe_undeclared("redis", f"redis_proxy_listeners no longer lists {deployment} on any host")
-
-
 def derive_drain_key(digest: str, host: str) -> str:
     """Derive the secret of the drain channels of an inventory host from the hash of a password of USER."""
     return hashlib.sha256(f"{DRAIN_PREFIX} {host} {digest}".encode()).hexdigest()

@@ -66,7 +66,7 @@ def list_repositories(node: Node, facts: Facts) -> dict[str, Repository]:
 
 def find_unapplied_values(node: Node, report: NodeDrift, facts: Facts) -> Iterator[Finding]:
     """Yield a warning for each value that only a new node would use."""
-    default = DEFAULTS["citus_postgres_uid"]
+    default = parse_integer_or_default(DEFAULTS["citus_postgres_uid"], 0)
     uid = parse_integer_or_default(node.declared.values.get("citus_postgres_uid"), default)
     if report.postgres_uid is not None and uid not in (default, report.postgres_uid):
         yield Finding(

@@ -6,7 +6,7 @@ This only saves time and output. The roles confine an operation to its Scope in 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
 from ..common.hostvars import HostVariables
@@ -61,4 +61,4 @@ def _format_pattern(hosts: Iterable[str]) -> str:
     return f"~^({'|'.join(names)})$" if names else "all:!all"
 
 
-SPECS = {"hosts": lambda variables: select_hosts(variables) or {}}
+SPECS: dict[str, Callable[[HostVariables], object]] = {"hosts": lambda variables: select_hosts(variables) or {}}

@@ -44,7 +44,7 @@ REQUIREMENTS = {
         "owner": "app",
         "observers": ["exporter"],
     },
-    "cache": {"has_files": False},
+    "cache": {},
     "backup": {},
     "backup_left": {"unit": "cistern-redis-backup-cache"},
     "etcd": {},
@@ -59,7 +59,8 @@ def needs_changes(name, observed=None, requirements=None):
     found = deep_merge(copy.deepcopy(OBSERVED), observed or {})
     for facts in (found["facts"], found["citus_facts"]):
         facts["packages"] = {name: each for name, each in facts["packages"].items() if each}
-    return decide_changes(found, {name: deep_merge(copy.deepcopy(REQUIREMENTS[name]), requirements or {})})[name]
+    required = deep_merge(copy.deepcopy(REQUIREMENTS.get(name, {})), requirements or {})
+    return decide_changes(found, {name: required})[name]
 
 
 @pytest.mark.parametrize("name", REQUIREMENTS)
@@ -85,7 +86,7 @@ def test_host_without_drift_needs_no_changes(name):
         ("sentinel", {"facts": {"packages": {"redis-sentinel": None}}}, {}),
         ("sentinel", {}, {"version": "7.2"}),
         ("cache", {"cache": {"differs": True}}, {}),
-        ("cache", {}, {"has_files": True}),
+        ("cache_files", {}, {}),
         ("backup", {"backup": {"differs": True}}, {}),
         # Units remain from a backup that is no longer declared.
         ("backup_left", {"facts": {"programs": ["/etc/systemd/system/cistern-redis-backup-cache@verify.timer"]}}, {}),

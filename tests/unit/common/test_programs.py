@@ -41,7 +41,7 @@ def test_pythonpath_of_each_systemd_unit_points_to_its_own_job_directory():
 def test_removing_monitoring_deletes_the_prom_files_of_the_certificate_metrics_service():
     unit = (ROLES / "monitoring/templates/etc/systemd/system/cistern-certificates.service.j2").read_text()
     written = set(re.findall(r"\S+\.prom\b", unit))
-    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal.remove_unlisted}
+    assert written and written <= {path for removal in monitoring.REMOVALS for path in removal.paths}
 
 
 def test_installing_a_program_is_reported_as_one_line():

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ...host import certificate, files, fs, kernel, safety, systemd
+from ...host import certificate, files, fs, haproxy, kernel, safety, systemd
 from ...host.certificate import CertificateState
 from ...host.errors import ConfigRejected, Failed, LosesData, Refused
 from ...host.findings import Finding
@@ -127,7 +127,7 @@ def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str
     has_proxy_login = bool((state.running or state.on_disk or {}).get(acl.KEY + proxy.USER))
     found = state.acl_warnings + state.start.list_warnings()
     found += replication_risks.describe_recovery_from_replica(spec, state)
-    found += proxy.list_login_notes(spec.deployment_name, spec.users, has_proxy_login)
+    found += _list_proxy_notes(spec.deployment_name, spec.users, has_proxy_login)
     if state.undeclared_users:
         found.append(
             Finding(
@@ -231,3 +231,17 @@ def _describe_stopped_cluster_node(spec: InstanceSpec, state: InstanceState) -> 
         is_member=any("@" in line and "myself" not in line for line in lines),
         keys=state.data.keys if state.data else 0,
     )
+
+
+def _list_proxy_notes(deployment: str, users: Sequence[acl.User], has_login: bool) -> Iterator[Finding]:
+    """Yield notes about the proxies' login on an instance. `has_login` is whether it exists before the run."""
+    login = next((user for user in users if user.name == proxy.USER), None)
+    if login and len(login.digests) > 1:
+        yield Finding(
+            "REDIS_PROXY_OLD_PASSWORD",
+            f"the user {proxy.USER} also accepts its password from before the change of redis_password, so that every "
+            "proxy keeps working. This user cannot access keys",
+            f"To revoke that password, run cistern.core.redis_rotate -e cistern_target={deployment}",
+        )
+    elif has_login and not login:
+        yield haproxy.describe_undeclared("redis", f"redis_proxy_listeners no longer lists {deployment} on any host")

@@ -9,7 +9,7 @@ import os
 import re
 
 from ...host import files, fs
-from .. import configuration
+from .. import configuration, modes
 from .results import InstalledInstance
 from .spec import InstanceSpec
 
@@ -53,16 +53,16 @@ def parse_installed_instance(name: str, text: str, guard: str) -> InstalledInsta
         return [word for each in directives for word in settings.get(each, []) if pattern.fullmatch(word)]
 
     if settings.get("cluster-enabled") == ["yes"]:
-        mode = "cluster"
+        mode = modes.CLUSTER
     elif select(ADDRESS, "replica-announce-ip"):
-        mode = "sentinel" if '"mode": "sentinel"' in guard else "replication"
+        mode = modes.SENTINEL if f'"mode": "{modes.SENTINEL.name}"' in guard else modes.REPLICATION
     else:
-        mode = "standalone"
+        mode = modes.STANDALONE
     header = DEPLOYMENT.search(text)
     return InstalledInstance(
         name=name,
         deployment=header[1] if header else "",
-        mode=mode,
+        mode=mode.name,
         ports=[int(port) for port in select(PORT, "port", "tls-port")],
         bind=select(ADDRESS, "bind"),
         announced_address="".join(select(ADDRESS, "replica-announce-ip")),
