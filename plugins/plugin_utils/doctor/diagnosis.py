@@ -199,9 +199,11 @@ class Diagnosis:
         yield from ((Part.SENTINEL, server, state) for _host, server, state in self.iter_sentinels())
 
     def iter_citus_nodes(self) -> Iterator[tuple[str, spec.Node, CitusState]]:
+        """Yield the inspected nodes, except those that are marked absent and have stopped."""
         for host, evidence in self.evidence.items():
-            if (node := self.hosts[host].citus) and evidence.citus:
-                yield host, node, evidence.citus
+            node, state = self.hosts[host].citus, evidence.citus
+            if node and state and (node.is_present or state.unit.is_active):
+                yield host, node, state
 
     def iter_applications(self) -> Iterator[tuple[str, AppState]]:
         return ((host, evidence.app) for host, evidence in self.evidence.items() if evidence.app)

@@ -93,6 +93,14 @@ def test_suggested_playbook_commands_repeat_the_login_options_but_no_variables()
     assert format_run_options(["hosts"], given) == "-i hosts -u ops --ask-vault-pass --vault-id 'a b'"
 
 
+@pytest.mark.parametrize(("state", "codes"), [("present", {"CITUS_STOPPED", "CITUS_NOT_ENABLED"}), ("absent", set())])
+def test_stopped_citus_node_is_reported_unless_it_is_marked_absent(state, codes):
+    stopped = {"unit": {"active": "inactive", "sub": "dead", "pid": 0, "enabled": "disabled"}, "sockets": []}
+    changes = {"want": {"hosts": {"db3": {"citus_node_state": state}}}, "have": {"db3": {"citus": stopped}}}
+    found, _evidence = evaluate_changes(changes, make_healthy_citus_groups)
+    assert {each.code for each in found if each.subject == "db3"} == codes
+
+
 def test_suggested_playbooks_tags_and_variables_exist():
     known = {
         name for role in ("redis", "citus", "app_env", "firewall") for name in role_files.load_role_argument_spec(role)
