@@ -340,6 +340,7 @@ def validate_inventory(
         *machine_checks.find_conflicts(spec, observed),
         *machine_checks.check_memory(spec, observed),
         *machine_checks.check_flavors(spec, observed),
+        *machine_checks.check_shared_variables(spec),
         *deployment_checks.check_migrations_to_valkey(spec, observed),
         *deployment_checks.validate_deployments(spec, described),
         *tls_checks.validate_across_deployments(spec),

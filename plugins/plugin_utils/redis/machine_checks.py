@@ -23,6 +23,8 @@ from .tls import Observed
 
 # The supported releases whose main archive has no Valkey.
 RELEASES_WITHOUT_VALKEY = ("bullseye", "bookworm", "jammy")
+# The attributes of an Instance whose variables configure the packages or the kernel.
+MACHINE_VARIABLES = ("version", "package_source", "package_hold", "unattended_upgrades", "tune_kernel")
 
 
 @dataclass(frozen=True)
@@ -181,6 +183,18 @@ def check_flavors(spec: Spec, observed: Observed) -> Iterator[Finding]:
         if len({each.flavor for each in hosts}) > 1:
             problem = f"redis_flavor differs between the hosts on {address}"
             yield affect(Finding("VAR_DIFFERS_BETWEEN_HOSTS", problem, "Use one flavor"), (each.name for each in hosts))
+
+
+def check_shared_variables(spec: Spec) -> Iterator[Finding]:
+    """Yield an error for each variable of a whole machine that differs between its instances."""
+    for (address, _port), instances in group_by_machine(spec.instances.values()).items():
+        for name in MACHINE_VARIABLES:
+            values = {each.name: getattr(each, name) for each in instances}
+            if len(set(values.values())) > 1:
+                listed = ", ".join(f"{value!r} for {host}" for host, value in values.items())
+                problem = f"redis_{name} applies to the whole machine {address}, but is {listed}"
+                remedy = "Set one value for all of these hosts, for example in group_vars/redis"
+                yield affect(Finding("VAR_DIFFERS_BETWEEN_HOSTS", problem, remedy), values)
 
 
 def has_other_flavor_installed(host: Host, observed: RedisObservation | None) -> bool:

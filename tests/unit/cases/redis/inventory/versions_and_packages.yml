@@ -48,6 +48,15 @@ refuses_cluster_with_both_flavors:
   warnings:
     - [CLUSTER_BUS_UNPROTECTED]
 
+refuses_machine_wide_variables_that_differ_on_one_machine:
+  hosts:
+    a: {machine: 10.0.0.1}
+    b: {machine: 10.0.0.1, says: {redis_instance: b, redis_port: 6380, redis_version: '7.0', redis_package_hold: true, redis_tune_kernel: 'yes'}}
+    c: {machine: 10.0.0.2, says: {redis_unattended_upgrades: true}}
+  errors:
+    - [VAR_DIFFERS_BETWEEN_HOSTS, redis_version, 7.0, '[a, b]']
+    - [VAR_DIFFERS_BETWEEN_HOSTS, redis_package_hold, '[a, b]']
+
 refuses_migration_from_redis_8_to_valkey:
   common: {redis_mode: replication, redis_bind: ['0.0.0.0']}
   hosts:
