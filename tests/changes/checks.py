@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import json
+import os
 import re
 import time
 from collections.abc import Callable, Iterator
@@ -97,15 +98,23 @@ def check_prediction(predicted: Run, done: Run, restarted: list[str]) -> Iterato
 def check_bystander(before: Snapshot, after: Snapshot) -> Iterator[str]:
     yield from (f"target: restarted {server}" for server in list_restarted(before, after) if BYSTANDER in server)
     own = re.compile(rf"\S+ \S+ \w+ \S*({BYSTANDER}|redis-server@other)")
-    yield from (f"target: changed {line}" for line in list_differences(before, after) if own.match(line))
+    # cistern_monitoring applies to every deployment.
+    changed = [line for line in list_differences(before, after) if own.match(line) and "cistern-exporter" not in line]
+    yield from (f"target: changed {line}" for line in changed)
 
 
 def check_revert(earlier: Snapshot, after: Snapshot, reports: str) -> Iterator[str]:
-    """A difference is in order if a note or warning names its file, unit, listener or user."""
+    """A difference is in order if a note or warning names its file, directory, unit, listener or user."""
     for line in list_differences(earlier, after):
         kind, subject, detail = re.match(r"\S+ \S+ (\w+) (\S+): (.*)", line).groups()
         is_data = kind == "postgresql" and detail.startswith(("table ", "extension "))
-        if not is_data and (detail if kind == "user" else subject) not in reports:
+        if user := re.match(r"(?:user|role) (\S+)", detail):
+            names = [user[1]]
+        elif subject.startswith("/"):
+            names = [subject, f"{os.path.dirname(subject)},"]
+        else:
+            names = [subject if kind in ("unit", "listener") else detail]
+        if not is_data and not any(name in reports for name in names):
             yield f"revert: {line[:200]}"
 
 

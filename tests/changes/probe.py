@@ -16,6 +16,8 @@ import subprocess
 from pathlib import Path
 
 OWN_FILE = re.compile(r"cistern|^/etc/(redis|postgresql|patroni|systemd/system)/|^/srv/shop|^/opt/")
+# A failover rewrites redis.conf in Redis's own style, so read_redis() queries the server instead.
+UNREAD_FILE = re.compile(r"/dashboards/|^/etc/redis/redis[^/]*\.conf$")
 OWN_UNIT = re.compile(r"cistern|redis|postgres|patroni|etcd|prometheus|haproxy|pgbouncer")
 QUERY = """
 SELECT 'setting ' || name || ' ' || current_setting(name) FROM pg_settings WHERE source NOT IN ('default', 'client')
@@ -40,7 +42,12 @@ def run(*command):
 
 
 def add(kind, subject, details):
-    facts.extend(f"{kind} {subject}: {detail.strip()}" for detail in details if detail.strip())
+    for detail in filter(None, map(str.strip, details)):
+        # Redis orders a user's rules differently after each start.
+        if re.match(r"user \S+ (on|off) ", detail):
+            words = detail.split()
+            detail = " ".join([*words[:3], *sorted(word for word in words if word == "nopass" or word[0] == "#")])
+        facts.append(f"{kind} {subject}: {detail}")
 
 
 def read_files():
@@ -56,7 +63,7 @@ def read_files():
                     add("file", path, [f"{path.owner()}:{path.group()} {path.stat().st_mode & 0o7777:o}"])
                     if path.suffix == ".crt":
                         add("line", path, run("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", path))
-                    elif "-----BEGIN" not in text and "/dashboards/" not in str(path):
+                    elif "-----BEGIN" not in text and not UNREAD_FILE.search(str(path)):
                         add("line", path, text.splitlines())
 
 

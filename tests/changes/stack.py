@@ -33,6 +33,8 @@ APP, SPARES = 21, (15, 16)
 # The group whose variables the steps edit, by role. The others are set for all hosts.
 GROUPS = {"redis": "orders", "cache": "orders", "citus": "citus", "etcd": "citus"}
 GROUPS |= dict.fromkeys(("redis_proxy", "citus_proxy", "app_env"), "app")
+# These configure a whole machine, so the steps set them for all hosts.
+MACHINE_VARIABLES = ("redis_version", "redis_package_hold", "redis_unattended_upgrades", "redis_tune_kernel")
 ROUTINE = [{"ansible.builtin.import_playbook": f"cistern.core.{name}"} for name in ("site", "app_env")]
 # Files on the controller that variables refer to.
 FILES = {
@@ -43,6 +45,10 @@ FILES = {
 RUN_TIMEOUT_SECONDS = 1800
 # Values of an edit: delete the variable or host, or return to the stack's own value.
 DELETE, REVERT = "<deleted>", "<reverted>"
+
+
+def select_group(variable: str) -> str:
+    return "all" if variable in MACHINE_VARIABLES else GROUPS.get(get_entry(variable).role, "all")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -145,7 +151,7 @@ class Stack:
                 hosts = groups.setdefault(group, {}).setdefault("hosts", {})
                 hosts[host] = (hosts.get(host) or {}) | value
                 continue
-            variables = groups[GROUPS.get(get_entry(key).role, "all")].setdefault("vars", {})
+            variables = groups[select_group(key)].setdefault("vars", {})
             variables[key] = value
             if value == DELETE:
                 del variables[key]
@@ -153,8 +159,7 @@ class Stack:
 
     def get(self, variable: str):
         """Return the current value of a variable, or else its default."""
-        entry = get_entry(variable)
-        return self.inventory.get(GROUPS.get(entry.role, "all"), {}).get("vars", {}).get(variable, entry.default)
+        return self.inventory.get(select_group(variable), {}).get("vars", {}).get(variable, get_entry(variable).default)
 
     def edit(self, edits: Mapping[str, object]) -> None:
         self.edits = {key: value for key, value in {**self.edits, **edits}.items() if value != REVERT}
