@@ -267,7 +267,7 @@ class Session:
         stack = self.stack
         print(stack.log(f"  {describe(step)}\n"), end="", flush=True)
         if step.prepare:
-            stack.app.run(stack.expand(step.prepare))
+            stack.machines[11].run(step.prepare)
         with self.write_as_both_users() as both:
             before = self.latest = stack.take_snapshot()
             if step.effect == REFUSED:

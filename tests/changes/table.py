@@ -35,7 +35,7 @@ class Step:
     """Edit the inventory, and run an operation's playbook or else the routine run.
 
     `edits` is {variable: value} and {"group/host": host variables}. Each text in `shows` must be in a fact of probe.py
-    afterwards. `prepare` is a shell command for the application host. `runs` is the number of routine runs that the
+    afterwards. `prepare` is a shell command for the machine of node1. `runs` is the number of routine runs that the
     documentation prescribes. `arguments` are passed with -e.
     """
 
@@ -132,7 +132,7 @@ COPY = {
     "redis_port": 6600,
     "redis_password": "throw-away-of-the-copy",
     "redis_config": {"maxmemory": "32mb"},
-    "redis_external_primary": {"host": "NET.21", "port": 7000, "password": "throw-away-of-the-source"},
+    "redis_external_primary": {"host": "NET.11", "port": 7000, "password": "throw-away-of-the-source"},
 }
 WORKERS = {f"citus_worker/node{number}": {"ansible_host": f"NET.1{number}", "citus_group": 2} for number in (5, 6)}
 
@@ -217,7 +217,7 @@ def list_standalone_cases() -> list[Case]:
             Step(LIVE, {"cistern_monitoring": REVERT}),
         ]),
         Case("redis_promote", STANDALONE, [
-            Step(LIVE, {"redis/copy1": COPY}, ["replicaof NET.21 7000"], prepare=f"systemctl stop source; {SOURCE}"),
+            Step(LIVE, {"redis/copy1": COPY}, ["replicaof NET.11 7000"], prepare=f"systemctl stop source; {SOURCE}"),
             Step(LIVE, operation="redis_promote", arguments={"cistern_target": "copy"}),
             Step(LIVE, operation="redis_remove", arguments=removal, prepare="systemctl stop source"),
             Step(LIVE, {"redis/copy1": REVERT}),
