@@ -316,9 +316,9 @@ class Session:
         return problems
 
     def _run_operation(self, step: Step) -> list[str]:
-        self.stack.edit({**step.edits, **PENDING})
+        self.stack.edit(PENDING)
         problems = self._predict_and_run(step)[1]
-        self.stack.edit(dict.fromkeys(PENDING, REVERT))
+        self.stack.edit({**step.edits, **dict.fromkeys(PENDING, REVERT)})
         return problems
 
     def _run_refused(self, step: Step) -> list[str]:

@@ -32,7 +32,7 @@ EFFECTS |= dict.fromkeys((Promise.OPERATION, Promise.CONFIRMATION, Promise.FIXED
 
 @dataclasses.dataclass(frozen=True)
 class Step:
-    """Edit the inventory, and run an operation's playbook or else the routine run.
+    """Edit the inventory and make a routine run, or run an operation and then edit the inventory.
 
     `edits` is {variable: value} and {"group/host": host variables}. Each text in `shows` must be in a fact of probe.py
     afterwards. `prepare` is a shell command for the machine of node1. `runs` is the number of routine runs that the
@@ -148,7 +148,7 @@ WARMING |= {"cache_warm_timeout": 1235, "cache_warm_query_timeout": 123, "cache_
 
 def list_standalone_cases() -> list[Case]:
     at = functools.partial(change, STANDALONE)
-    everywhere = {"cistern_target": "all", "cistern_monitoring": True}
+    everywhere = {"cistern_target": "all"}
     removal = {"cistern_target": "copy", "cistern_confirm": "copy", "redis_remove_data": True}
     return [
         at("redis_config", {"hz": 20}, {"hz": 30}, shows="redis: hz {0[hz]}", effect=LIVE),
@@ -219,8 +219,8 @@ def list_standalone_cases() -> list[Case]:
         Case("redis_promote", STANDALONE, [
             Step(LIVE, {"redis/copy1": COPY}, ["replicaof NET.11 7000"], prepare=f"systemctl stop source; {SOURCE}"),
             Step(LIVE, operation="redis_promote", arguments={"cistern_target": "copy"}),
-            Step(LIVE, operation="redis_remove", arguments=removal, prepare="systemctl stop source"),
-            Step(LIVE, {"redis/copy1": REVERT}),
+            Step(LIVE, {"redis/copy1": REVERT}, operation="redis_remove", arguments=removal),
+            Step(LIVE, prepare="systemctl stop source"),
         ]),
         at("redis_deployment", "sales"),
         at("redis_instance", "sales"),
