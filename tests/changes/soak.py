@@ -24,11 +24,11 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 import citus_packages  # noqa: E402 - requires the path above
-import faults  # noqa: E402
-from checks import SETTLE_SECONDS, Broken, Session, raise_if_any, settle  # noqa: E402
-from heartbeat import Heartbeat  # noqa: E402
-from stack import Machine, Stack, open_project  # noqa: E402
-from table import CASES, CITUS, CLUSTER, LIVE, REFUSED, SENTINEL, Case, Step  # noqa: E402
+import faults  # noqa: E402 - as above
+from checks import SETTLE_SECONDS, Broken, Session, raise_if_any, settle  # noqa: E402 - as above
+from heartbeat import Heartbeat  # noqa: E402 - as above
+from stack import Machine, Stack, open_project  # noqa: E402 - as above
+from table import CASES, CITUS, CLUSTER, LIVE, REFUSED, SENTINEL, Case, Step  # noqa: E402 - as above
 
 GAP_LIMIT_SECONDS = {SENTINEL: 3, CLUSTER: 3, CITUS: 10}
 # How long the machine stays dead after the clients have recovered, in seconds. A crash kills only the servers.
@@ -97,7 +97,7 @@ def inject_fault(session: Session, fault: str, machine: Machine) -> None:
             session.excused.append((began - REPLICATION_LAG_SECONDS, time.monotonic()))
         raise_if_any(session.check_writing(both))
         if fault != "crash":
-            time.sleep(FAULTS[fault])
+            time.sleep(FAULTS[fault])  # The duration is the fault itself.
             faults.power_on(machine)
         raise_if_any(settle(find_missing_roles) or session.check_users(both))
 

@@ -215,7 +215,8 @@ class Stack:
 
     def remove_machines(self) -> None:
         self.run_lab_script("lab/hosts.py", "down", "-i")
-        shutil.rmtree(self.directory / ".cistern-pki", ignore_errors=True)
+        if (authority := self.directory / ".cistern-pki").exists():
+            shutil.rmtree(authority)
 
     def provision(self) -> None:
         """Apply the stack's own inventory, creating the machines that do not exist."""
