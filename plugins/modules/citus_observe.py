@@ -33,7 +33,6 @@ options:
       stanzas: {description: The stanzas of all nodes., type: list, elements: str, required: true}
       job_file: {description: The configuration file of the backup jobs., type: path, required: true}
       state_file: {description: The state file of the backup jobs., type: path, required: true}
-      has_ha: {description: Whether the cluster has high availability., type: bool, default: false}
   etcd: {description: An etcd member. Takes the option C(member) of M(cistern.core.etcd_member)., type: dict}
   citus_health:
     description: A health check of the cluster. Takes the connection options of M(cistern.core.citus_health).

@@ -32,7 +32,6 @@ class CoverageSpec:
     stanzas: list[str]
     job_file: FilePath
     state_file: FilePath
-    has_ha: bool = False
 
 
 @dataclass(frozen=True)
@@ -47,6 +46,7 @@ class _JobFiles:
     shown: str = ""
     nodes: list[object] = field(default_factory=list)
     point_scope: Scope | None = None
+    was_standby: bool = False
 
 
 def describe_scope(repository: str, stanzas: Iterable[str], groups: Iterable[int]) -> Scope:
@@ -65,10 +65,10 @@ def is_backup_due(spec: CoverageSpec, metadata: Metadata | None) -> bool:
     if not metadata or metadata.group != 0:
         return False
     # The jobs are up to date, but the run that installed them may have ended before its backup.
-    covered = _read_job_file(spec.state_file).point_scope
-    if covered is None:
+    state = _read_job_file(spec.state_file)
+    if (covered := state.point_scope) is None:
         # After a failover, only the former primary has a record of the last restore point.
-        return not spec.has_ha
+        return not state.was_standby
     return covered != describe_scope(spec.repository, spec.stanzas, (node.group for node in metadata.nodes))
 
 

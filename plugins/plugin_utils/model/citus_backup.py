@@ -132,7 +132,6 @@ class BackupModel:
             stanzas=[self.node.format_stanza_name(each) for each in self.cluster.present_nodes],
             job_file=self._job_path,
             state_file=f"{self.node.backup_state_dir}/facts.json",
-            has_ha=self.cluster.has_ha,
         )
 
     def build_units_spec(self) -> UnitsSpec:

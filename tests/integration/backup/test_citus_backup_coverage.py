@@ -73,7 +73,6 @@ def test_latest_can_be_restored_after_enabling_backups_and_after_adding_or_remov
         run_job(cluster, node, "stanza")
         assert_backup_closes_the_gap(cluster)
     assert is_due(cluster, repository="another")
-    assert not is_due(cluster, has_ha=True, state_file="/nonexistent"), "a failover needs no run"
 
     cluster.run("citus_node", absent=cluster.workers[0])
     cluster.workers.clear()

@@ -2,6 +2,7 @@
 
 import contextlib
 import json
+from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
@@ -16,7 +17,9 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState, Outcome
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.module_utils.citus import coverage
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import WalPosition
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
 from fake_backup_job import Job
 from fake_session import FakeSession
 from messages import raises
@@ -41,7 +44,7 @@ def test_standby_skips_backup_jobs_and_deletes_the_results_it_recorded_while_it_
     job.update_state(lambda _state: JobState(backup=Outcome(False), reserved_names=["used"]))
     assert operation.main(job).is_skipped and job.pgbackrest.calls == []
     assert not any(path.exists() for path in outdated)
-    assert job.load_state() == JobState(reserved_names=["used"])
+    assert job.load_state() == JobState(reserved_names=["used"], was_standby=True)
 
 
 def test_node_whose_postgresql_cannot_be_queried_skips_the_backup_and_keeps_its_metrics_file(tmp_path):
@@ -95,3 +98,15 @@ def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrup
     with raises(BackupFailed, "BACKUP_POINT_INTERRUPTED") if later != "00000002" else contextlib.nullcontext():
         record = point.create_restore_point(make_job(tmp_path).config, FakeSession(answer), "noon", 1)
         assert record.nodes == {"0": WalPosition("chat-group0", 2, "0/1"), "1": WalPosition("chat-group1", 2, "0/1")}
+
+
+@pytest.mark.parametrize("was_standby", [False, True])
+def test_coordinator_without_a_restore_point_needs_a_backup_unless_it_was_promoted(tmp_path, was_standby):
+    job, config = make_job(tmp_path), tmp_path / "installed.json"
+    config.write_text(json.dumps({"shown": "/backup", "nodes": GROUPS}))
+    if was_standby:
+        (tmp_path / "data/standby.signal").touch()
+        stanza.main(job)
+    stanzas = [each["stanza"] for each in GROUPS]
+    spec = coverage.CoverageSpec("/backup", stanzas, str(config), job.path("facts.json"))
+    assert coverage.is_backup_due(spec, Metadata(nodes=[mock.Mock(group=0)])) is not was_standby

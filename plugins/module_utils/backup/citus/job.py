@@ -41,6 +41,8 @@ class JobState:
     point_created_at: float = 0
     # The repository and the nodes of that restore point.
     point_scope: Scope | None = None
+    # Whether this node has been a standby, so that another member may have created the restore points.
+    was_standby: bool = False
     # Set if the newest restore point is much smaller than an earlier one.
     drop: SizeDrop | None = None
     # Whether the last job reached the repository, and the backups that it found there, oldest first.

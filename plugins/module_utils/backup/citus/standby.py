@@ -51,4 +51,8 @@ def _delete_results_of_former_primary(job: Job) -> None:
     """Delete the backup metrics and job results that this standby recorded while it was the primary."""
     for path in filter(fs.exists, (job.config.metrics, os.path.join(job.config.data_dir, REQUIRED_POINTS))):
         fs.unlink(path)
-    job.update_state(lambda state: JobState(unlisted_points=state.unlisted_points, reserved_names=state.reserved_names))
+    job.update_state(
+        lambda state: JobState(
+            unlisted_points=state.unlisted_points, reserved_names=state.reserved_names, was_standby=True
+        )
+    )
