@@ -22,7 +22,7 @@ from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..monitoring import services
 from ..monitoring.services import MonitoringCheck, PrometheusCheck
-from ..monitoring.spec import THRESHOLDS, Settings, read_settings
+from ..monitoring.spec import THRESHOLDS, Settings, normalize_network, read_settings
 from .base import (
     Model,
     build_file_spec,
@@ -196,17 +196,29 @@ class Monitoring(Model):
             (self._describe_prometheus, PROMETHEUS_REMOVAL, machine.runs_prometheus),
         )
         present = [component() for component, _removal, wanted in components if wanted]
+        foreign = self._list_foreign_components()
         return UnitsSpec(
             files=[file for files, _units in present for file in files],
             users=["cistern-exporter"] if has_server else [],
             units=[unit for _files, units in present for unit in units],
             remove_unlisted=SWEEP if machine.runs_prometheus else [],
             keep_foreign=SHARED,
-            removals=[removal for _component, removal, wanted in components if not wanted],
+            removals=[removal for _component, removal, wanted in components if not (wanted or removal in foreign)],
             checks=CHECKS if machine.runs_prometheus else [],
             checks_exporters=not self.variables.get_optional_boolean("cistern_firewall"),
             ownership_marker=_format_drop_in_path(PROMETHEUS) if machine.runs_prometheus else None,
         )
+
+    def _list_foreign_components(self) -> list[Removal]:
+        """Return the components that may belong to another inventory or play, and so are never removed implicitly."""
+        own = normalize_network(self.machine.address)
+        is_scraper = bool(own) and own in map(normalize_network, self.check.prometheus_addresses)
+        is_foreign = (
+            (REDIS_EXPORTER_REMOVAL, not self.groups["redis"]),
+            (POSTGRES_EXPORTER_REMOVAL, not self.groups["citus"]),
+            (PROMETHEUS_REMOVAL, is_scraper),
+        )
+        return [removal for removal, applies in is_foreign if applies]
 
     def describe_guarded_units(self) -> UnitsSpec:
         """Like describe_systemd_units(), but nothing is changed while a package is missing or a port is in use."""

@@ -64,7 +64,10 @@ def running_units(monkeypatch):
         ({}, []),
         ({"monitoring_manage_node_exporter": False}, [NODE]),
         ({"groups": {"redis": ["a"], "monitoring": ["m"]}}, [PROMETHEUS, "prometheus-alertmanager.service"]),
-        ({"groups": {"monitoring": ["a"]}}, ["prometheus-redis-exporter.service"]),
+        ({"groups": {"redis": ["m"], "monitoring": ["a"]}}, ["prometheus-redis-exporter.service"]),
+        # Another inventory has installed these.
+        ({"groups": {"monitoring": ["a"]}}, []),
+        ({"groups": {"redis": ["a"]}, "monitoring_external_addresses": ["192.0.2.1"]}, []),
     ],
 )
 def test_removes_the_services_that_a_machine_no_longer_needs(tmp_path, change, stopped):
