@@ -12,6 +12,8 @@ from .spec import format_config_dir
 
 # The application's last rule in pg_hba.conf. The file lacks it during a restore.
 _APPLICATION_RULE = re.compile(r"^local   (\w+)   (\w+),\w+_b   scram-sha-256$", re.MULTILINE | re.ASCII)
+# The user postgres can create these directories, and their names appear in remedies.
+_CLUSTER_NAME = re.compile(r"[0-9]+/[a-z0-9_]+")
 # {variable: its value in Patroni's configuration file}. These identify a member to etcd and to the other nodes.
 _PATRONI_IDENTITY = {
     "citus_patroni_scope": r"^scope: (.*)",
@@ -56,6 +58,9 @@ def parse_etcd_hosts(config: str) -> list[str]:
 def list_installed_clusters() -> Iterator[InstalledCluster]:
     for found in list_postgres_clusters():
         version, _slash, cluster = found.name.partition("/")
-        names = parse_application(fs.read_text_or_empty(f"{format_config_dir(version, cluster)}/pg_hba.conf"))
-        if names and found.start == "auto":
+        try:
+            names = parse_application(fs.read_text_or_empty(f"{format_config_dir(version, cluster)}/pg_hba.conf"))
+        except fs.UnsafePath:  # Cistern writes no links, so this is the operator's cluster.
+            continue
+        if names and found.start == "auto" and _CLUSTER_NAME.fullmatch(found.name):
             yield InstalledCluster(version, cluster, found.port, found.directory, names["citus_database"])
