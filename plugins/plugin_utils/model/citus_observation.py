@@ -73,6 +73,8 @@ def _build_node_request(model: ServerModel) -> Request:
     # One host checks the health of all nodes, even those that --limit excludes. A coordinator does so with `cluster`.
     checks_health = not coordinates and model.host == choose_health_check_host(model.nodes, model["ansible_play_batch"])
     start_file, restore_marker = model.start_file.path, f"{node.backup_state_dir}/{journal.CLOSED}"
+    # An unset citus_tables may have been deleted. An empty one leaves the tables to the application.
+    inspects_tables = bool(node.tables) or "citus_tables" not in node.declared.values
     requirements = Requirements(
         is_present=model.is_present,
         start_file=start_file,
@@ -92,7 +94,7 @@ def _build_node_request(model: ServerModel) -> Request:
         cluster=model.build_nodes_spec() if coordinates else None,
         citus_health=Connection(node.database, node.port) if checks_health else None,
         tables=TablesSpec(database=node.database, port=node.port, tables=node.tables)
-        if coordinates and node.tables
+        if coordinates and inspects_tables
         else None,
         catalog=citus_catalog.build_catalog_spec(model),
         pgbouncer=citus_pgbouncer.build_units_spec(model) if has_pgbouncer else None,

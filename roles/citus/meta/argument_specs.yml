@@ -306,7 +306,7 @@ argument_specs:
             name, or a group name of your choice that several tables share.
           - A table that does not exist yet is reported. Rerun the playbook after the application's migration has created it.
           - B(On change:) live. A run refuses to redistribute a table, and prints the statement for that. The table of a deleted entry stays distributed,
-            and is reported while other entries remain.
+            and is reported, also if the whole variable is deleted. An explicit V({}) disables that report.
         type: dict
         default: {}
       citus_auto_rebalance:

@@ -1,22 +1,25 @@
 """Refusals and reports for variables that change on a running cluster."""
 
 import dataclasses
+from unittest import mock
 
 import citus_specs
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import plan
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import identity, plan
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import PatroniState
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
 from ansible_collections.cistern.core.plugins.module_utils.etcd import plan as etcd_plan
 from ansible_collections.cistern.core.plugins.module_utils.etcd.spec import UNIT_FILE, EtcdSpec
 from ansible_collections.cistern.core.plugins.module_utils.etcd.state import EtcdState
-from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.module_utils.host import fs, records
+from ansible_collections.cistern.core.plugins.module_utils.host.claims.observe import list_postgres_clusters
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
 from ansible_collections.cistern.core.plugins.module_utils.host.files import File, FileState
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import check, spec
 from ansible_collections.cistern.core.plugins.plugin_utils.common.results import Register
+from ansible_collections.cistern.core.plugins.plugin_utils.model import citus_observation
 from ansible_collections.cistern.core.plugins.plugin_utils.model.citus import SPECS
 from citus_servers import DIRECTORY, OWNERSHIP, build_server
 from messages import Message
@@ -191,3 +194,34 @@ def test_reports_what_remains_of_a_disabled_feature(unit, variables, code):
 def test_run_takes_a_backup_if_none_covers_the_cluster_and_archiving_can_start(parts, policy, is_archiving, expected):
     node = {"awaits_archiving": not is_archiving}
     assert validate(node, parts, citus_restart_policy=policy, **BACKUP)[1].needs_backup is expected
+
+
+def test_inspects_the_tables_unless_citus_tables_is_explicitly_empty():
+    assert citus_observation.build_request(resolve()).tables
+    assert not citus_observation.build_request(resolve(citus_tables={})).tables
+
+
+@pytest.fixture
+def install_cluster(tmp_path, monkeypatch):
+    monkeypatch.setattr(identity, "list_postgres_clusters", lambda: list_postgres_clusters(f"{tmp_path}/*/*/*.conf"))
+    monkeypatch.setattr(identity, "format_config_dir", lambda *names: str(tmp_path.joinpath(*names)))
+
+    def install(name):
+        (tmp_path / name).mkdir(parents=True)
+        (tmp_path / name / "pg_hba.conf").write_text(render("pg_hba.conf"))
+
+    return install
+
+
+def test_ignores_cluster_names_that_an_operator_must_not_paste(install_cluster):
+    for name in ("17/old", "17/{{ lookup('pipe', 'id') }}", "{{ 17 }}/old"):
+        install_cluster(name)
+    assert [(each.version, each.cluster) for each in identity.list_installed_clusters()] == [("17", "old")]
+
+
+def test_unsafe_link_in_another_cluster_does_not_block_a_new_node(install_cluster, monkeypatch):
+    install_cluster("17/other")
+    clusters = identity.list_postgres_clusters()
+    monkeypatch.setattr(identity, "list_postgres_clusters", lambda: clusters)
+    monkeypatch.setattr(fs, "open", mock.Mock(side_effect=fs.UnsafePath()))
+    assert [*identity.list_installed_clusters()] == []

@@ -155,7 +155,7 @@ def detect_table_drift(spec: TablesSpec) -> TablesDrift:
             state = observe_tables(session)
         tables = parse_tables(spec.tables)
     except client.FAILURES:
-        return TablesDrift(differs=True)
+        return TablesDrift(differs=bool(spec.tables))
     try:
         steps = plan_table_distribution(tables, state)
     except Refused as refusal:
