@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import ipaddress
+import re
 import typing
 
 LOOPBACK = ("127.0.0.1", "::1", "localhost")
+# An address from an untrusted file that is safe to paste into an inventory.
+PLAIN_ADDRESS = re.compile(r"[A-Za-z0-9_.:*%-]+")
 # The loopback address to connect to for each wildcard bind address.
 WILDCARD_TO_LOOPBACK = {"*": "127.0.0.1", "0.0.0.0": "127.0.0.1", "::": "::1", "::*": "::1"}
 WILDCARD_IP_VERSIONS = {"*": 4, "0.0.0.0": 4, "::": 6, "::*": 6}

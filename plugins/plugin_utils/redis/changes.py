@@ -95,10 +95,13 @@ def find_listener_errors(spec: Spec, observed: Observed) -> list[Finding]:
     found = [
         affect(error, [instance.name])
         for instance, report in _list_reports(spec, observed)
-        if report.installed and (error := _check_deleted_bind(instance, report.installed))
+        if report.installed and (error := _check_deleted_bind(instance, "redis_bind", report.installed.bind))
     ]
     for server in spec.servers:
         result = observed.get(server.name)
+        if isinstance(server, Sentinel) and result and result.sentinel:
+            error = _check_deleted_bind(server, "redis_sentinel_bind", result.sentinel.bind)
+            found += [affect(error, [server.name])] if error else []
         # An operation may inspect only the Sentinel of a host.
         is_skipped = result is not None and result.sentinel is not None and result.instance is None
         is_member = isinstance(server, Sentinel) or (server.mode.linked and not is_skipped)
@@ -112,20 +115,20 @@ def _select_external(bind: list[str]) -> list[str]:
     return [each for each in bind if not is_loopback(each.removeprefix("-"))]
 
 
-def _check_deleted_bind(instance: Instance, installed: InstalledInstance) -> Finding | None:
+def _check_deleted_bind(server: Instance | Sentinel, variable: str, installed: list[str]) -> Finding | None:
     """The default has at most one external address, which changes with redis_address."""
-    external = _select_external(installed.bind)
+    external = _select_external(installed)
     is_wildcard = any(each.removeprefix("-") in ("*", "::*", "0.0.0.0", "::") for each in external)
-    if not is_wildcard and len(external) <= len(_select_external(instance.bind)):
+    if not is_wildcard and len(external) <= len(_select_external(server.bind)):
         return None
-    if instance.is_declared("redis_bind"):
+    if server.is_declared(variable):
         return None
-    previous, default = (f"[{', '.join(map(quote_yaml, each))}]" for each in (installed.bind, instance.bind))
+    previous, default = (f"[{', '.join(map(quote_yaml, each))}]" for each in (installed, server.bind))
     return Finding(
         "REDIS_BIND_DELETED",
         f"is not set and defaults to {default}, but the server listens on {previous}, so clients could be cut off",
-        f"Set `redis_bind: {previous}`. To close the other addresses, set `redis_bind: {default}` for one run",
-        "redis_bind",
+        f"Set `{variable}: {previous}`. To close the other addresses, set `{variable}: {default}` for one run",
+        variable,
     )
 
 

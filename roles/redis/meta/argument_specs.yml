@@ -404,7 +404,8 @@ argument_specs:
       redis_sentinel_bind:
         description:
           - Addresses the Sentinel listens on.
-          - B(On change:) live. The Sentinels restart one at a time. A run refuses a list without the Sentinel's address.
+          - B(On change:) live. The Sentinels restart one at a time. A run refuses a list without the Sentinel's address, and a deletion
+            that would close an address.
         type: list
         elements: str
         default: 127.0.0.1 and redis_address

@@ -9,13 +9,13 @@ import os
 import re
 
 from ...host import files, fs
+from ...host.endpoint import PLAIN_ADDRESS
 from .. import configuration, modes
 from .results import InstalledInstance
 from .spec import InstanceSpec
 
 DEPLOYMENT = re.compile(rf"^# {files.HEADER_MARKER} for the deployment ([a-z0-9_-]+)[ .]", re.MULTILINE)
 CONF_NAME = re.compile(r"(?:redis|valkey)(?:-([a-z0-9-]+))?\.conf")
-ADDRESS = re.compile(r"[A-Za-z0-9_.:*%-]+")
 PORT = re.compile(r"[1-9][0-9]{0,4}")
 
 
@@ -54,7 +54,7 @@ def parse_installed_instance(name: str, text: str, guard: str) -> InstalledInsta
 
     if settings.get("cluster-enabled") == ["yes"]:
         mode = modes.CLUSTER
-    elif select(ADDRESS, "replica-announce-ip"):
+    elif select(PLAIN_ADDRESS, "replica-announce-ip"):
         mode = modes.SENTINEL if f'"mode": "{modes.SENTINEL.name}"' in guard else modes.REPLICATION
     else:
         mode = modes.STANDALONE
@@ -64,7 +64,7 @@ def parse_installed_instance(name: str, text: str, guard: str) -> InstalledInsta
         deployment=header[1] if header else "",
         mode=mode.name,
         ports=[int(port) for port in select(PORT, "port", "tls-port")],
-        bind=select(ADDRESS, "bind"),
-        announced_address="".join(select(ADDRESS, "replica-announce-ip")),
+        bind=select(PLAIN_ADDRESS, "bind"),
+        announced_address="".join(select(PLAIN_ADDRESS, "replica-announce-ip")),
         announced_port=next(map(int, select(PORT, "replica-announce-port")), 0),
     )

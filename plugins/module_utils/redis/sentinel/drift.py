@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from ...host import certificate, safety, systemd
 from ...host.certificate import CertificateState
+from ...host.endpoint import PLAIN_ADDRESS
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import acl, data_files, proxy
@@ -49,6 +50,7 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
         differs=bool(planned or state.blocked or old_ca or may_reset),
         differences=safety.describe_steps(planned),
         affects_clients=state.is_running and any(map(affects_clients, planned)),
+        bind=[*filter(PLAIN_ADDRESS.fullmatch, state.settings.get("bind", []))] if state.is_written_by_cistern else [],
         notes=list_operator_warnings(spec, state),
         health=check_sentinel(spec, state),
         certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),

@@ -50,6 +50,8 @@ class SentinelReport:
     differences: list[str] = field(default_factory=list)
     # Whether a planned step changes how clients connect or log in, whichever deployment they use.
     affects_clients: bool = False
+    # The listen addresses in sentinel.conf, if Cistern wrote it.
+    bind: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
