@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import itertools
 import posixpath
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -24,7 +25,16 @@ from .tls import Observed
 # The supported releases whose main archive has no Valkey.
 RELEASES_WITHOUT_VALKEY = ("bullseye", "bookworm", "jammy")
 # The attributes of an Instance whose variables configure the packages or the kernel.
-MACHINE_VARIABLES = ("version", "package_source", "package_hold", "unattended_upgrades", "tune_kernel")
+MACHINE_VARIABLES = (
+    "version",
+    "package_source",
+    "apt_repository",
+    "package_hold",
+    "unattended_upgrades",
+    "tune_kernel",
+)
+# Another check refuses a URL with a login, without printing it.
+URL_LOGIN = re.compile(r"(?<=://)\S*@")
 
 
 @dataclass(frozen=True)
@@ -190,8 +200,8 @@ def check_shared_variables(spec: Spec) -> Iterator[Finding]:
     for (address, _port), instances in group_by_machine(spec.instances.values()).items():
         for name in MACHINE_VARIABLES:
             values = {each.name: getattr(each, name) for each in instances}
-            if len(set(values.values())) > 1:
-                listed = ", ".join(f"{value!r} for {host}" for host, value in values.items())
+            if any(value != values[instances[0].name] for value in values.values()):
+                listed = ", ".join(f"{URL_LOGIN.sub('', repr(value))} for {host}" for host, value in values.items())
                 problem = f"redis_{name} applies to the whole machine {address}, but is {listed}"
                 remedy = "Set one value for all of these hosts, for example in group_vars/redis"
                 yield affect(Finding("VAR_DIFFERS_BETWEEN_HOSTS", problem, remedy), values)

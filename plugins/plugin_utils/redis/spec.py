@@ -234,10 +234,17 @@ class Host:
         if self.package_source == "distribution":
             return None
         vendor = dataclasses.replace(repositories.REDIS_KEY, uri="https://packages.redis.io/deb", components=["main"])
-        declared = self.variables.get_valid("redis_apt_repository", OPTIONS["redis_apt_repository"])
         return repositories.describe(
-            "redis_apt_repository", declared, vendor if self.package_source == "redis.io" else None
+            "redis_apt_repository", self.apt_repository, vendor if self.package_source == "redis.io" else None
         )
+
+    @property
+    def apt_repository(self) -> dict[str, object]:
+        """The keys of redis_apt_repository that have a value. The distribution's packages use none."""
+        if self.package_source == "distribution":
+            return {}
+        declared = self.variables.get_valid("redis_apt_repository", OPTIONS["redis_apt_repository"])
+        return {key: value for key, value in declared.items() if value}
 
     def locate(self, name: str) -> str:
         """Return the name of a variable with its file and line, for messages."""

@@ -138,7 +138,8 @@ argument_specs:
         default: distribution
       redis_apt_repository:
         description:
-          - An APT repository, such as a mirror or an air-gapped copy. Used with O(redis_package_source=repository).
+          - An APT repository, such as a mirror or an air-gapped copy. Used with O(redis_package_source=repository). All instances of a
+            machine need the same value.
           - B(On change:) live. The APT source changes, and the installed packages stay until O(redis_version) requires others.
         type: dict
         default: {}

@@ -5,7 +5,12 @@ import itertools
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.redis import modes
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import installed
-from ansible_collections.cistern.core.plugins.plugin_utils.redis import changes, conf_template, deployments
+from ansible_collections.cistern.core.plugins.plugin_utils.redis import (
+    changes,
+    conf_template,
+    deployments,
+    machine_checks,
+)
 from messages import Message
 from redis_specs import build_observation, build_spec
 
@@ -112,3 +117,23 @@ def test_ignores_a_file_that_is_not_cisterns_and_values_that_an_operator_must_no
     assert installed.parse_installed_instance("", "port 6379\n", "") is None
     text = "# Written by Cistern for the deployment {{x}}.\nbind '{{x}}' ::1\nport ²\nreplica-announce-ip '{{x}}'\n"
     assert "{{" not in repr(installed.parse_installed_instance("", text, ""))
+
+
+@pytest.mark.parametrize("bind, is_refused", [([ADDRESS], False), ([ADDRESS, "192.0.2.9"], True), (["0.0.0.0"], True)])
+def test_deleting_redis_sentinel_bind_must_not_close_an_address(bind, is_refused):
+    observed = {"a": build_observation(sentinel={"bind": bind})}
+    expected = [Message("REDIS_BIND_DELETED", "redis_sentinel_bind", *bind)] * is_refused
+    assert changes.find_listener_errors(build(redis_mode="sentinel"), observed) == expected
+    assert changes.find_listener_errors(build(redis_mode="sentinel", redis_sentinel_bind=[ADDRESS]), observed) == []
+
+
+@pytest.mark.parametrize(
+    "other, is_refused", [("one.example", False), ("two.example", True), ("me:secret@two.example", True)]
+)
+def test_instances_of_a_machine_need_one_apt_repository(other, is_refused):
+    uris = {"a": "one.example", "b": other}
+    hosts = {name: {"redis_apt_repository": {"uri": f"https://{uri}"}} for name, uri in uris.items()}
+    spec = build_spec(hosts, ansible_host=ADDRESS, redis_package_source="repository")
+    found = [*machine_checks.check_shared_variables(spec)]
+    assert found == [Message("VAR_DIFFERS_BETWEEN_HOSTS", "https://one.example", "https://two.example")] * is_refused
+    assert "secret" not in str(found)
