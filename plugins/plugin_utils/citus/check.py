@@ -23,6 +23,7 @@ from ..common.results import Register
 from ..common.validation import merge_by_host, name_hosts
 from ..host import dependents, opt_in
 from ..host.claims import find_resource_problems
+from ..host.proxies import refuse_deleted_variable
 from . import (
     backup,
     changes,
@@ -210,6 +211,7 @@ class _Hosts:
             *self._find_resource_problems(self.result.claims),
             *self._find_node_errors(),
             *self._report_backup_probes(),
+            *self._find_deleted_proxies(),
             *(self._find_broken_exporters() if self.request.operation in ("", "citus_restart") else ()),
             *opt_in.find_services_installed_without_opt_in(
                 self.variables.inventory, self.variables["ansible_play_hosts_all"], [self.register]
@@ -241,6 +243,18 @@ class _Hosts:
     def _list_inspected_nodes(self) -> list[Node]:
         present = {node.host for node in self.result.nodes if node.is_present}
         return [node for node in self.cluster.nodes if node.host in self.reports and node.host in present]
+
+    def _find_deleted_proxies(self) -> list[Finding]:
+        """A restart, a switchover or a recovery is never refused for this reason."""
+        if self.result.has_proxies or self.request.operation not in (
+            "",
+            "citus_remove",
+            "citus_rotate",
+            "citus_upgrade",
+        ):
+            return []
+        node = next((each for each in self._list_inspected_nodes() if self.reports[each.host].admits_proxies), None)
+        return [*refuse_deleted_variable(self.variables.inventory, "citus", node.database)] if node else []
 
     def _find_renamed_clusters(self) -> list[Finding]:
         return [

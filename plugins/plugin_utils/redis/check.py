@@ -19,6 +19,7 @@ from ..common.results import Register
 from ..common.validation import Unverified
 from ..host import opt_in
 from ..host.claims import find_resource_problems
+from ..host.proxies import refuse_deleted_variable
 from . import (
     backup,
     changes,
@@ -210,6 +211,14 @@ class Check:
         restarted = request.target if request.operation == "redis_restart" else ""
         proxied = proxies.list_proxied_deployments(self.inventory)
         yield from rollout.find_unsafe_changes(self.spec, covered, observed, request.excluded, restarted, proxied)
+        if not restarted:
+            yield from self._find_deleted_proxies(proxied)
+
+    def _find_deleted_proxies(self, proxied: Collection[str]) -> Iterator[Finding]:
+        for name, each in self._covered.items():
+            reports = (tls.get_instance_report(self._observed, host) for host in each.instance_hosts)
+            if name not in proxied and any(report and report.admits_proxies for report in reports):
+                yield from refuse_deleted_variable(self.inventory, "redis", name)
 
     def _find_skipped_prerequisites(self) -> Iterator[Finding]:
         """The backup jobs check their own prerequisite, because a playbook installs them without an inspection."""

@@ -10,8 +10,9 @@ argument_specs:
       citus_proxy_port:
         description:
           - Port on 127.0.0.1 that leads to the primary coordinator, usually V(5432). It requires C(citus_ha). V(0) removes the proxy.
-          - B(On change:) restart. Only the proxy reloads; run C(cistern.core.app_env) next. After V(0) or a deletion, the proxy remains until
-            C(cistern.core.citus_proxy) runs. C(cistern.core.app_env) reports that, and so does the routine run that closes Patroni to the proxies.
+          - B(On change:) restart. Only the proxy reloads; run C(cistern.core.app_env) next. Deleting the variable of the last proxy is refused.
+            After setting V(0), run C(cistern.core.app_env) and C(cistern.core.citus_proxy) first, because a routine run closes Patroni to the
+            proxies and only reports the remaining proxy.
         type: int
         default: 0
       citus_proxy_max_connections:

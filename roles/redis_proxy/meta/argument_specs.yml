@@ -10,8 +10,9 @@ argument_specs:
       redis_proxy_listeners:
         description:
           - One entry for each deployment in C(sentinel) or C(replication) mode. An empty list removes the proxy.
-          - B(On change:) restart. Only the proxy reloads; run C(cistern.core.app_env) next. After a deletion, the proxy remains until
-            C(cistern.core.redis_proxy) runs. C(cistern.core.app_env) reports that, and so does the routine run that deletes the proxies' login.
+          - B(On change:) restart. Only the proxy reloads; run C(cistern.core.app_env) next. Deleting the variable of a deployment's last proxy
+            is refused. After setting V([]) or deleting an entry, run C(cistern.core.app_env) and C(cistern.core.redis_proxy) first, because a
+            routine run deletes the proxies' login and only reports the remaining proxy.
         type: list
         elements: dict
         default: []

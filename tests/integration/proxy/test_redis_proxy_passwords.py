@@ -89,7 +89,9 @@ def test_run_that_deletes_the_login_reports_the_remaining_proxies(network):
     cache = ProxiedDeployment(network, redis_mode="replication").converge()
     del cache.proxy_variables["redis_proxy_listeners"]
     assert list_notes(cache) == {"PROXY_UNDECLARED"}
+    assert cache.instances[0].observe().admits_proxies
     apply(cache)
+    assert not cache.instances[0].observe().admits_proxies
     assert list_notes(cache) == set()
 
 

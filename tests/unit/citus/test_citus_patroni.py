@@ -13,6 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.patroni import Patroni
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
     PROXY_COMMENT,
+    is_open_to_proxies,
     list_warnings,
     plan_server_changes,
 )
@@ -307,3 +308,4 @@ def test_reports_the_remaining_proxies_when_the_last_one_leaves_the_inventory(ha
     spec, state = make_state({}, {"files": {CONFIG: {"text": PROXY_COMMENT * had}}})
     spec = replace(spec, files=[each.with_text(PROXY_COMMENT * has) for each in spec.files])
     assert [each.code for each in list_warnings(spec, state)] == ["PROXY_UNDECLARED"] * (had and not has)
+    assert is_open_to_proxies(spec, state) == had

@@ -24,7 +24,7 @@ from ..server.apply import FAILURES, describe_failure
 from ..server.identity import list_installed_clusters
 from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
-from ..server.plan import check_etcd_hosts, list_warnings, plan_server_changes
+from ..server.plan import check_etcd_hosts, is_open_to_proxies, list_warnings, plan_server_changes
 from ..server.spec import ServerSpec
 from ..server.state import ServerState
 from ..tables.observe import observe_tables
@@ -93,6 +93,7 @@ def describe_node(server: Server) -> NodeDrift:
         has_network_repository=bool(spec.repository_dir) and is_on_network_file_system(spec.repository_dir),
         postgres_uid=read_superuser_uid(),
         awaits_archiving=bool(spec.archive_command and archive_mode and archive_mode.setting == "off"),
+        admits_proxies=is_open_to_proxies(spec, state),
         package_sources=re.findall(r"^URIs: (.*)", fs.read_text_or_empty(SOURCES_FILE), re.MULTILINE),
         other_clusters=[] if state.configured_data else [*list_installed_clusters()],
     )

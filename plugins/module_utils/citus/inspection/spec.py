@@ -75,6 +75,8 @@ class NodeDrift(Drift):
     postgres_uid: int | None = None
     # Whether WAL archiving is configured in the inventory, and starts only when the running server restarts.
     awaits_archiving: bool = False
+    # Whether Patroni's installed configuration is open to the proxies.
+    admits_proxies: bool = False
     # The URIs in SOURCES_FILE.
     package_sources: list[str] = field(default_factory=list)
     # The machine's other nodes, if this one is not installed.

@@ -187,6 +187,10 @@ def _read_patroni_configs(spec: ServerSpec, state: ServerState) -> tuple[str, st
     return _read_text(state, path), next((file.text or "" for file in spec.files if file.path == path), "")
 
 
+def is_open_to_proxies(spec: ServerSpec, state: ServerState) -> bool:
+    return spec.patroni is not None and PROXY_COMMENT in _read_text(state, spec.patroni.config)
+
+
 def check_etcd_hosts(spec: ServerSpec, state: ServerState) -> Finding | None:
     """Return an error if Patroni would keep none of its etcd hosts. It applies only while that etcd cluster works."""
     current, wanted = map(identity.parse_etcd_hosts, _read_patroni_configs(spec, state))

@@ -109,6 +109,7 @@ def _complete_report(
         certificate=CertificateState(True, state.certificate_renewal, state.client_certificate_renewal or old_ca),
         requires_client_certificates=(state.running or {}).get("tls-auth-clients") == "yes",
         plaintext_clients=state.plaintext_clients,
+        admits_proxies=_has_proxy_login(state),
         tls_clients=state.tls_clients,
         version=state.running_version,
         needs_restart=any(isinstance(step, steps.PendingRestart) for step in planned),
@@ -124,10 +125,9 @@ def _complete_report(
 
 def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str]:
     """Return notices about ACL users, files, data recovery, and kernel settings that a container cannot change."""
-    has_proxy_login = bool((state.running or state.on_disk or {}).get(acl.KEY + proxy.USER))
     found = state.acl_warnings + state.start.list_warnings()
     found += replication_risks.describe_recovery_from_replica(spec, state)
-    found += _list_proxy_notes(spec.deployment_name, spec.users, has_proxy_login)
+    found += _list_proxy_notes(spec.deployment_name, spec.users, _has_proxy_login(state))
     if state.undeclared_users:
         found.append(
             Finding(
@@ -231,6 +231,10 @@ def _describe_stopped_cluster_node(spec: InstanceSpec, state: InstanceState) -> 
         is_member=any("@" in line and "myself" not in line for line in lines),
         keys=state.data.keys if state.data else 0,
     )
+
+
+def _has_proxy_login(state: InstanceState) -> bool:
+    return bool((state.running or state.on_disk or {}).get(acl.KEY + proxy.USER))
 
 
 def _list_proxy_notes(deployment: str, users: Sequence[acl.User], has_login: bool) -> Iterator[Finding]:

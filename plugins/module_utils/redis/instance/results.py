@@ -123,6 +123,8 @@ class InstanceReport:
     certificate: CertificateState = field(default_factory=CertificateState)
     # Whether it runs with `tls-auth-clients yes`.
     requires_client_certificates: bool = False
+    # Whether the proxies' login exists before this run.
+    admits_proxies: bool = False
     # Addresses of clients that still connect without TLS although the server offers it.
     plaintext_clients: list[str] = field(default_factory=list)
     # Addresses of clients that still connect with TLS although the inventory disables it.
