@@ -5,7 +5,7 @@ from dataclasses import dataclass, field
 
 from ..module_utils.app_env import host, leftovers, plan
 from ..module_utils.app_env.spec import EnvSpec
-from ..module_utils.host import files, packages
+from ..module_utils.host import files, fs, packages
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.findings import Finding, format_all
 from ..module_utils.host.module import AnsibleModule, run_main
@@ -31,6 +31,8 @@ options:
   client_key: {description: Path of that key., type: str, default: ''}
   host: {description: The inventory host., type: str, default: ''}
   records: {description: Directory with a record of each written path., type: str, default: ''}
+  restarts: {description: Whether the role restarts the application after a change., type: bool, default: false}
+  has_new_certificate: {description: Whether this run has renewed the client certificate., type: bool, default: false}
   undeclared_proxies: {description: "Proxies to report, as service and unit file.", type: dict, default: {}}
   frozen: {description: Keys that keep the value that they have in the file., type: list, elements: str, default: []}
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
@@ -45,6 +47,7 @@ EXAMPLES = r"""
 RETURN = r"""
 missing_packages: {description: The packages of O(libraries) that APT should install., type: list, returned: success}
 own_logins: {description: The keys of O(omitted) that the operator sets in the file., type: list, returned: success}
+restart_marker: {description: "The file to delete after a pending restart, or empty.", type: str, returned: success}
 steps: {description: "The changes that were made, or would be in check mode.", type: list, returned: success}
 """
 
@@ -54,6 +57,8 @@ class Options(EnvSpec):
     client_key: str = ""
     host: str = ""
     records: str = ""
+    restarts: bool = False
+    has_new_certificate: bool = False
     undeclared_proxies: dict[str, str] = field(default_factory=dict)
     libraries: dict[str, str] = field(default_factory=dict)
 
@@ -73,6 +78,9 @@ def main() -> None:
                 raise Refused(Finding("FILE_DIRECTORY_INACCESSIBLE", f"Nothing was written: {text}", remedy))
         paths = [*filter(None, [spec.path, spec.client_key])]
         records = leftovers.plan_records(spec.records, spec.host, paths)
+        marker = leftovers.describe_restart_marker(spec.records, spec.host) if spec.restarts else None
+        if marker and (changes.writes or spec.has_new_certificate):
+            records.append(marker)
         remaining = [
             *leftovers.find_former_files(spec.records, spec.host, paths),
             *leftovers.find_undeclared_proxies(spec.undeclared_proxies),
@@ -93,6 +101,7 @@ def main() -> None:
         changed=bool(changes.writes),
         steps=format_all(changes.steps),
         diff=changes.diff,
+        restart_marker=marker.path if marker and fs.exists(marker.path) else "",
         own_logins=changes.own_logins,
         missing_packages=packages.find_missing_library_packages(spec.libraries),
     )

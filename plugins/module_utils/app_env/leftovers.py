@@ -20,9 +20,20 @@ def plan_records(directory: str, host: str, paths: Sequence[str]) -> list[File]:
     """Return the records of `paths` that must be written. A run without root's privileges keeps none."""
     if not directory or os.geteuid() != 0:
         return []
-    names = {hashlib.sha256(path.encode(errors="surrogateescape")).hexdigest()[:16]: path for path in paths}
+    names = {_derive_file_name(path): path for path in paths}
     wanted = [File(f"{directory}/{name}", "root", "root", "0600", f"{host}\n{path}\n") for name, path in names.items()]
     return [each for each in wanted if files.list_differences(each, files.read_file_state(each.path))]
+
+
+def describe_restart_marker(directory: str, host: str) -> File | None:
+    """Return the file that exists from a change until the application has restarted. None without root's privileges."""
+    if not directory or os.geteuid() != 0:
+        return None
+    return File(f"{directory}/{_derive_file_name(host)}.restart", "root", "root", "0600", "A restart is pending.\n")
+
+
+def _derive_file_name(text: str) -> str:
+    return hashlib.sha256(text.encode(errors="surrogateescape")).hexdigest()[:16]
 
 
 def find_former_files(directory: str, host: str, paths: Sequence[str]) -> Iterator[Finding]:

@@ -55,7 +55,7 @@ argument_specs:
       app_env_restart:
         description:
           - A systemd unit to restart, such as V(chat.service), or a command to run when the file changes. The command runs as root, without
-            a shell. If empty, the application is not restarted.
+            a shell. If empty, the application is not restarted. The next run repeats a failed or interrupted restart.
           - B(On change:) live. It applies from the next change of the file.
         type: str
         default: ''

@@ -63,6 +63,8 @@
     client_key: "{{ __app_env_client.server.key | default('') }}"
     host: "{{ inventory_hostname }}"
     records: "{{ __app_env_records }}"
+    restarts: "{{ app_env_restart != '' }}"
+    has_new_certificate: "{{ __app_env_certificate.renewal_reason | default('') != '' }}"
     undeclared_proxies: "{{ lookup('cistern.core.spec', 'proxy.undeclared_units') }}"
     frozen: "{{ __app_env_file.frozen }}"
     libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
@@ -85,7 +87,15 @@
   # An interrupted rotation may already have written the file.
   when: >-
     app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.renewal_reason | default('') != ''
+                               or __app_env_written.restart_marker != ''
                                or __cistern_operation | default('') in ['redis_rotate', 'citus_rotate'])
+
+# Until then, each run repeats the restart.
+- name: Record that the application has restarted
+  ansible.builtin.file:
+    path: "{{ __app_env_written.restart_marker }}"
+    state: absent
+  when: __app_env_written.restart_marker != '' and __app_env_restarted is not failed
 
 - name: Install the Python libraries that doctor.yml needs
   ansible.builtin.apt:

@@ -154,3 +154,16 @@ def test_app_env_role_uses_play_variables_and_needs_no_app_group(tmp_path):
     assert code == 0, output
     found = dotenv.dotenv_values(tmp_path / "srv/.env")
     assert (found["FROM_PLAY"], found["REDIS_URL"]) == ("app1", URL)
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root keeps records")
+def test_next_run_repeats_a_failed_restart_once(tmp_path):
+    restarted = tmp_path / "application/restarted"
+    wanted = groups(tmp_path, app_env_restart=f"mkdir {restarted}", app_env_doctor_libraries=False)
+    code, output = play(tmp_path, wanted)
+    assert code != 0 and (tmp_path / "srv/.env").exists(), output
+    restarted.parent.mkdir()
+    code, output = play(tmp_path, wanted)
+    assert code == 0 and restarted.exists(), output
+    code, output = play(tmp_path, wanted)
+    assert code == 0 and "changed=0" in output, output
