@@ -11,6 +11,8 @@ argument_specs:
       cistern_firewall:
         description:
           - V(true) protects the ports of this inventory host. The inventory hosts of one machine share one table.
+          - The rules cover only the ports in the inventory. After a port changes, the previous port is not filtered until the server closes it,
+            so do not postpone that restart.
           - V(false) removes the rules. If it is not set, nothing is installed, and a run refuses to change a machine that has rules.
           - B(On change:) live. V(false) removes the rules. Deleting the variable is refused while a machine has rules.
         type: bool

@@ -11,8 +11,8 @@ argument_specs:
       cistern_monitoring:
         description:
           - V(true) enables monitoring. Set it for all hosts, because the Redis and Citus roles create the exporters' users.
-          - With V(false), the group C(monitoring) is ignored and those users are deleted. If it is not set, the group is
-            ignored too, and a run refuses to change a machine that has Cistern's exporters.
+          - If it is V(false) or not set, the group C(monitoring) is ignored, those users are deleted, and
+            a run refuses to change a machine that has Cistern's exporters.
           - B(On change:) live. Switching it off needs C(cistern.core.monitoring_remove) first, and so does removing the last Prometheus
             from the inventory.
         type: bool
