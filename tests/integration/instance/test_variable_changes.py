@@ -82,3 +82,8 @@ def test_cluster_node_keeps_its_mode_port_and_data_directory(network):
     assert first == Message("CLUSTER_BUS_NOT_LISTENING", "redis_port", [port, port + 1])
     # Without keys, the directory still has the node's ID and slots.
     assert Message("REDIS_DATA_PATH_CHANGED", "redis_data_dir") in list_errors(deployment, redis_data_dir="/srv/new")
+
+
+def test_sentinel_reports_its_listen_addresses(cache):
+    sentinel = cache.sentinels[0]
+    assert sentinel.address in sentinel.observe().bind
