@@ -43,7 +43,7 @@ def refuse_deleted_variable(inventory: Inventory, service: str, deployment: str)
             "PROXY_VARIABLE_DELETED",
             f"is not set for {', '.join(unset)} and defaults to {disabled}, but {deployment} was set up with a proxy. "
             "This run would cut off the proxy's clients",
-            f"Restore the variable. To remove the proxy, set `{variable}: {disabled}` for these hosts, run "
+            f"Restore the variable. To remove the proxy, set `{variable}: {disabled}` in the inventory, run "
             f"cistern.core.app_env and cistern.core.{service}_proxy, and then repeat this run",
             variable,
         )
