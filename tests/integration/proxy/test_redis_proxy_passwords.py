@@ -88,10 +88,13 @@ def test_previous_password_is_kept_in_an_acl_file(network):
 def test_run_that_deletes_the_login_reports_the_remaining_proxies(network):
     cache = ProxiedDeployment(network, redis_mode="replication").converge()
     del cache.proxy_variables["redis_proxy_listeners"]
+    with pytest.raises(ModuleFailed, match="PROXY_VARIABLE_DELETED"):
+        cache.validate()
+    cache.proxy_variables["redis_proxy_listeners"] = []
     assert list_notes(cache) == {"PROXY_UNDECLARED"}
-    assert cache.instances[0].observe().admits_proxies
     apply(cache)
-    assert not cache.instances[0].observe().admits_proxies
+    del cache.proxy_variables["redis_proxy_listeners"]
+    cache.validate()
     assert list_notes(cache) == set()
 
 
