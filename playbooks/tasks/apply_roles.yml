@@ -1,5 +1,6 @@
 ---
-# Part of site.yml. __site_hosts is {role: hosts}.
+# Part of site.yml. __site_hosts is {role: hosts}. With __site_is_unchanged, no earlier role has changed a host, so the
+# first inspection still applies.
 
 - name: Prevent concurrent Cistern runs on the Redis deployments
   ansible.builtin.include_role: {name: cistern.core.redis, tasks_from: lock, rolespec_validate: false}
@@ -22,11 +23,13 @@
 
 - name: Apply the Redis role
   ansible.builtin.include_role: {name: cistern.core.redis, rolespec_validate: false}
+  vars: {__site_is_unchanged: "{{ ansible_check_mode or 'firewall' not in __site_hosts }}"}
   when: inventory_hostname in __site_hosts.redis | default([])
   tags: [always]
 
 - name: Apply the Citus role
   ansible.builtin.include_role: {name: cistern.core.citus, rolespec_validate: false}
+  vars: {__site_is_unchanged: "{{ ansible_check_mode or ('firewall' not in __site_hosts and 'redis' not in __site_hosts) }}"}
   when: inventory_hostname in __site_hosts.citus | default([])
   tags: [always]
 

@@ -14,6 +14,7 @@ from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.common.rendering import render_file_templates
+from ..plugin_utils.common.results import Register
 from ..plugin_utils.redis import observation as redis
 
 # {option of the module observe: the role that has its templates}
@@ -68,6 +69,7 @@ class ActionModule(ReportingAction):
     is {component: what the decision requires}. The result's `needs_changes` is {component: whether it needs changes}.
 
     With `read_only`, it neither installs python3-redis nor tests changed backup settings, which writes a file.
+    With `reuse`, it returns the inspection at the start of site.yml, unless a host has failed since that began.
     """
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
@@ -75,8 +77,14 @@ class ActionModule(ReportingAction):
         requests = args.get("requests", [{}])
         if not requests:  # no role manages this host
             return {"changed": False, "needs_changes": {}}
+        # Another host takes over the health check of a failed host.
+        is_complete = len(task_vars["ansible_play_hosts"]) == len(task_vars["ansible_play_hosts_all"])
+        earlier = task_vars.get(Register.OBSERVED.value) if args.get("reuse") and is_complete else None
         args = {name: value for request in requests for name, value in request.items() if value}
         due = {name: value for request in requests for name, value in request.get("needs_changes", {}).items()}
+        if earlier and due and due.keys() <= earlier["needs_changes"].keys():
+            decided = {name: earlier["needs_changes"][name] for name in due}
+            return {**earlier, "changed": False, "steps": [], "notes": [], "warnings": [], "needs_changes": decided}
         files = args.get("files", [])
         args["files"] = [file["path"] for file in files]
         for name in args.keys() & UNITS:

@@ -277,7 +277,7 @@ class HostVariables(Mapping[str, Unchecked]):
         if variable not in self._values:
             raw = self._raw[variable] if variable in self._raw else DEFAULTS[variable]
             is_final = raw is self.inventory.source.get_registered_variables(self.name).get(variable)
-            is_plain = isinstance(raw, (int, float)) or (isinstance(raw, str) and "{" not in raw)
+            is_plain = raw is None or isinstance(raw, (int, float)) or (isinstance(raw, str) and "{" not in raw)
             self._values[variable] = raw if is_final or is_plain else self.evaluate(raw)
         return self._values[variable]
 

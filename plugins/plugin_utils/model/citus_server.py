@@ -32,6 +32,8 @@ class Provisioning:
     needs_configuration: bool
     needs_patroni: bool
     may_have_new_primaries: bool
+    # Whether Patroni already ran all nodes without a problem at the latest inspection, and no node is leaving.
+    is_settled: bool
     needs_database: bool
     needs_search_path: bool
     needs_backup_units: bool
@@ -250,6 +252,8 @@ class ServerModel(ClusterModel):
             needs_configuration=is_present and (report.differs or report.tls.renewal is not None),
             needs_patroni=is_present and report.member is not None and not report.member.is_managed,
             may_have_new_primaries=any(result.changed for result in self.configured.values()) or bool(pending),
+            is_settled=all(node.is_present and self._is_under_patroni(node) for node in self.nodes)
+            and not any(each.health or each.differs for each in self.reports.values()),
             needs_database=is_present and self.is_primary and has_database_drift,
             needs_search_path=not report.database.exists or report.database.shares_search_path,
             needs_backup_units=self.is_backed_up

@@ -4,5 +4,6 @@
 - name: Inspect the node
   cistern.core.observe:
     requests: ["{{ __citus_observation }}"]
+    reuse: "{{ __site_is_unchanged | default(false) and (ansible_check_mode or __citus_observed is not defined) }}"
   register: __citus_observed
   check_mode: false

@@ -14,4 +14,5 @@
     - not __citus_node.is_primary
 
 - name: Inspect the node under Patroni
-  ansible.builtin.import_tasks: inspect_node.yml
+  ansible.builtin.include_tasks: {file: inspect_node.yml, apply: {tags: [citus, citus_configure]}}
+  when: not __citus_changes.is_settled
