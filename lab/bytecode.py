@@ -5,7 +5,9 @@ The cache is active only on hosts with `lab_keeps_bytecode`, where the cache dir
 because real hosts pay this cost.
 """
 
+import dataclasses
 import functools
+import gc
 import hashlib
 import marshal
 import os
@@ -36,3 +38,7 @@ def add_disk_cache(compile_source):
 
 
 zipimport._compile_source = add_disk_cache(zipimport._compile_source)
+# dataclasses compiles the methods of each class during the import, which takes a fifth of the remaining time.
+dataclasses.exec = lambda source, *scopes: exec(zipimport._compile_source("<string>", source.encode()), *scopes)
+# Imports create many objects and little garbage.
+gc.set_threshold(100_000)

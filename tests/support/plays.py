@@ -7,6 +7,7 @@ modules.
 import atexit
 import contextlib
 import functools
+import gc
 import importlib.machinery
 import io
 import multiprocessing
@@ -119,6 +120,9 @@ def _cache_collection_bytecode():
 
 def _run_playbook_in_child(arguments, directory, environment, output):
     os.setsid()
+    # A garbage collection in a forked process copies the inherited heap.
+    gc.freeze()
+    gc.set_threshold(100_000)
     os.chdir(directory)
     os.environ.clear()
     os.environ.update(environment)
