@@ -10,6 +10,8 @@ import re
 import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
+from urllib.parse import urlencode
 
 import users
 from doctor_run import RELAXED_THRESHOLDS
@@ -31,11 +33,8 @@ VOLATILE = re.compile(
     r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
 )
 SERVER_START = re.compile(r"\[\w*RESTART\w*\]")
-UNSCRAPED = '{__name__=~"up|redis_up|pg_up"} == 0 or timestamp(up) < %d'
-QUERY = """python3 - <<'QUERY'
-import urllib.parse, urllib.request
-print(urllib.request.urlopen("http://%s/api/v1/query", urllib.parse.urlencode({"query": %r}).encode()).read().decode())
-QUERY"""
+DISCONNECTED = "redis_up == 0 and timestamp(redis_up) > {0} or pg_up == 0 and timestamp(pg_up) > {0}"
+FETCH = "python3 -c 'import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())'"
 
 
 class Broken(AssertionError):
@@ -169,9 +168,17 @@ def check_scrapes(stack: Stack, since: float) -> list[str]:
     """Prometheus must reach every exporter, and each exporter its server, after the Unix time `since`."""
     address = f"{stack.get('monitoring_bind')}:{stack.get('monitoring_prometheus_port')}"
 
+    def fetch(path: str, **parameters: str) -> dict:
+        return json.loads(stack.app.run(f"{FETCH} 'http://{address}/api/v1/{path}?{urlencode(parameters)}'"))["data"]
+
+    def is_scraped(target: dict) -> bool:
+        return target["health"] == "up" and datetime.fromisoformat(target["lastScrape"]).timestamp() > since
+
     def find_problems() -> list[str]:
-        reply = json.loads(stack.app.run(QUERY % (address, UNSCRAPED % since)))
-        return [f"monitoring: {each['metric']} is down" for each in reply["data"]["result"]]
+        # Not the metric `up`, whose series outlive a removed job by five minutes.
+        down = [each["labels"] for each in fetch("targets")["activeTargets"] if not is_scraped(each)]
+        down = down or [each["metric"] for each in fetch("query", query=DISCONNECTED.format(since))["result"]]
+        return [f"monitoring: {labels} is down" for labels in down]
 
     return settle(find_problems, 60)
 

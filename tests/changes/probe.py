@@ -59,12 +59,15 @@ def read_files():
                     add("link", path, [os.readlink(path)] if OWN_UNIT.search(path.name) else [])
                     continue
                 text = path.read_text(errors="replace")
+                lines = text.splitlines()
                 if OWN_FILE.search(str(path)) or "Written by Cistern" in text[:500] or "/prometheus/" in str(path):
                     add("file", path, [f"{path.owner()}:{path.group()} {path.stat().st_mode & 0o7777:o}"])
                     if path.suffix == ".crt":
                         add("line", path, run("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", path))
+                    elif path.name == "sentinel.conf":  # Sentinel rewrites the quotes and comments.
+                        add("line", path, [" ".join(shlex.split(line, comments=line[:1] == "#")) for line in lines])
                     elif "-----BEGIN" not in text and not UNREAD_FILE.search(str(path)):
-                        add("line", path, text.splitlines())
+                        add("line", path, lines)
 
 
 def read_redis(path):
@@ -90,7 +93,7 @@ def read_redis(path):
 
 
 def read_postgresql(port):
-    psql = ("runuser", "-u", "postgres", "--", "psql", "-XAtq", "-p", port)
+    psql = ("runuser", "-u", "postgres", "--", *glob.glob("/usr/lib/postgresql/*/bin/psql"), "-XAtq", "-p", port)
     for line in run(*psql, "-c", STATUS):
         starts["postgresql"], roles["postgresql"], database = line.split("|")
         add("postgresql", "server", run(*psql, "-d", database, "-c", QUERY))
@@ -112,6 +115,8 @@ def read_system():
 
 def main():
     read_files()
+    for path in glob.glob("/var/lib/cistern-start-guard/*.service.json"):
+        add("line", path, Path(path).read_text().splitlines())
     for path in glob.glob("/etc/redis/redis*.conf"):
         if "Written by Cistern" in Path(path).read_text():
             read_redis(path)

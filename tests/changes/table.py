@@ -244,7 +244,7 @@ def list_sentinel_cases() -> list[Case]:
         at("redis_sentinel_config", {"failover-timeout": 45000}, shows="failover-timeout orders 45000"),
         at("redis_sentinel_deployments", ["orders"]),
         at("redis_initial_primary", "node3"),
-        at("redis_start_guard_timeout", 47, shows="47"),
+        at("redis_start_guard_timeout", 47, shows='"timeout": 47'),
         at("redis_proxy_max_connections", 1234, shows="maxconn 1334"),
         at("redis_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("redis_proxy_metrics_port", 8415, shows=":{}: open"),

@@ -21,7 +21,9 @@ from redis.exceptions import RedisClusterException
 from stack import Stack
 from write_ledger import compute_gaps, find_missing
 
-WRITES_PER_SECOND = 15
+# At 15, the workloads take a quarter of two cores from the playbooks.
+WRITES_PER_SECOND = 5
+STEADY_WRITES = 5
 # Long enough that a busy machine causes no errors.
 TIMEOUT_SECONDS = 10
 RECOVERY_SECONDS = 120
@@ -96,6 +98,11 @@ class ShardedLoad(RecordsFailures, ClusterLoad):
     pass
 
 
+class SqlLoad(citus_load.Load):
+    def wait_steady(self, writes: int = 1, within: int = 60) -> None:
+        super().wait_steady(writes, within)
+
+
 class RedisUser:
     """A workload with one login, which writes during a `with` block."""
 
@@ -132,7 +139,7 @@ class CitusUser:
         options |= {"password": login.password, "connect_timeout": TIMEOUT_SECONDS, "autocommit": True}
         options |= {"sslmode": "verify-full", "sslrootcert": stack.directory / ".cistern-pki/citus/ca.crt"}
         # PgBouncer's transaction mode cannot keep prepared statements.
-        self.load = citus_load.Load(options | {"prepare_threshold": None}, writers=1, rate=WRITES_PER_SECOND)
+        self.load = SqlLoad(options | {"prepare_threshold": None}, writers=1, rate=WRITES_PER_SECOND)
         self.load.first = time.time_ns() // 1000 * 1000
 
     def list_acknowledged(self) -> list[float]:
@@ -173,9 +180,9 @@ def create_table(stack: Stack) -> None:
 
 
 def is_writing(user: User, since: float) -> bool:
-    """Whether the ten latest attempts all succeeded, after the monotonic time `since`."""
+    """Whether the latest attempts all succeeded, after the monotonic time `since`."""
     since = max([since, *(at for at, _ in user.list_failures()[-1:])])
-    return sum(at > since for at in user.list_acknowledged()[-10:]) == 10
+    return sum(at > since for at in user.list_acknowledged()[-STEADY_WRITES:]) == STEADY_WRITES
 
 
 def count_longest_outage(user: User) -> int:
