@@ -119,11 +119,15 @@ def check_revert(earlier: Snapshot, after: Snapshot, reports: str) -> Iterator[s
 
 def start_jobs(machine: Machine, service: str, job: str) -> list[dict]:
     """Run a backup job for each of a machine's servers as its timer would, and return the results."""
+    # The jobs run at the same time, because the first shard of a cluster waits for the others.
     script = f"""for state in $(ls -d /var/lib/cistern/{service}-backup/*/ 2> /dev/null); do
         unit=cistern-{service}-backup-$(basename $state)@{job}
         systemctl cat $unit > /dev/null 2>&1 || continue
-        systemctl start $unit 2> /dev/null; tr -d '\\n' < $state/{job}.json; echo
-    done"""
+        systemctl start $unit 2> /dev/null &
+        results="$results $state/{job}.json"
+    done
+    wait
+    for result in $results; do tr -d '\\n' < $result; echo; done"""
     return [json.loads(line) for line in machine.run(script).splitlines()]
 
 
@@ -135,7 +139,8 @@ def check_redis_backup(stack: Stack, after: Snapshot) -> Iterator[str]:
     with ThreadPoolExecutor() as pool:
         results = pool.map(lambda machine: start_jobs(machine, "redis", "take"), stack.list_used_machines())
     yield from (f"backup: {result}" for each in results for result in each if not result["ok"])
-    shards = 3 if stack.name == "cluster" else 1
+    primaries = [server for server, role in after.roles.items() if role == "primary" and BYSTANDER not in server]
+    shards = len(primaries) if stack.name == "cluster" else 1
     if len(list_snapshots() - earlier) < shards:
         yield f"backup: the scheduled jobs stored fewer than {shards} snapshots"
 
