@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import hashlib
 import json
 import os
 import re
@@ -32,6 +33,7 @@ VOLATILE = re.compile(
     r"|: sentinel (monitor|known-\w+|\w+-epoch) "
     r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
 )
+GENERATED_PASSWORD = re.compile(r"(\S+) line (/etc/cistern/cistern-\w+\.password): (\w+)")
 SERVER_START = re.compile(r"\[\w*RESTART\w*\]")
 DISCONNECTED = "redis_up == 0 and timestamp(redis_up) > {0} or pg_up == 0 and timestamp(pg_up) > {0}"
 FETCH = "python3 -c 'import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())'"
@@ -102,9 +104,20 @@ def check_bystander(before: Snapshot, after: Snapshot) -> Iterator[str]:
     yield from (f"target: changed {line}" for line in changed)
 
 
+def mask_generated_passwords(snapshot: Snapshot) -> Snapshot:
+    """Replace each service's random password and its hash with their location. A reinstalled service has a new one."""
+    locations = {}
+    for found in filter(None, map(GENERATED_PASSWORD.fullmatch, snapshot.facts)):
+        machine, path, password = found.groups()
+        locations[password] = f"<{machine}:{path}>"
+        locations[hashlib.sha256(password.encode()).hexdigest()] = f"<hash of {machine}:{path}>"
+    facts = {re.sub(r"[0-9a-f]{64}", lambda found: locations.get(found[0], found[0]), fact) for fact in snapshot.facts}
+    return dataclasses.replace(snapshot, facts=facts)
+
+
 def check_revert(earlier: Snapshot, after: Snapshot, reports: str) -> Iterator[str]:
     """A difference is in order if a note or warning names its file, directory, unit, listener or user."""
-    for line in list_differences(earlier, after):
+    for line in list_differences(mask_generated_passwords(earlier), mask_generated_passwords(after)):
         kind, subject, detail = re.match(r"\S+ \S+ (\w+) (\S+): (.*)", line).groups()
         is_data = kind == "postgresql" and detail.startswith(("table ", "extension "))
         if user := re.match(r"(?:user|role) (\S+)", detail):

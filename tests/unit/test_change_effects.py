@@ -1,11 +1,13 @@
 """Every variable states what changing it does, and the stage `changes` tests that or says why it cannot."""
 
+import hashlib
 import itertools
 
 import pytest
+from checks import check_revert
 from promises import Promise, read_entries
 from soak import FAULTS, draw_steps
-from stack import REVERT
+from stack import REVERT, Snapshot
 from table import CASES, REFUSED, STACKS, UNTESTED
 
 
@@ -34,3 +36,14 @@ def test_soak_draws_every_case_and_fault_in_an_order_that_depends_only_on_the_se
     first, again, other = (list(itertools.islice(draw_steps(cases, [11, 12], seed), 3000)) for seed in (1, 1, 2))
     assert first == again != other
     assert {word.partition("@")[0] for word in first} == {*FAULTS, *(case.name for case in cases)}
+
+
+def test_revert_may_generate_a_new_service_password_if_the_server_accepts_it():
+    def build(stored, accepted):
+        file = f"m11 line /etc/cistern/cistern-exporter.password: {stored}"
+        user = f"m11 redis redis: user cistern-exporter on #{hashlib.sha256(accepted.encode()).hexdigest()}"
+        return Snapshot({file, user}, {}, {}, [])
+
+    old, new = "a" * 64, "b" * 64
+    assert not list(check_revert(build(old, old), build(new, new), ""))
+    assert list(check_revert(build(old, old), build(new, old), ""))
