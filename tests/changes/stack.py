@@ -38,6 +38,7 @@ MACHINE_VARIABLES = ("redis_version", "redis_package_hold", "redis_unattended_up
 ROUTINE = [{"ansible.builtin.import_playbook": f"cistern.core.{name}"} for name in ("site", "app_env")]
 # Files on the controller that variables refer to.
 FILES = {
+    "countries.jsonl": '{"code": "at", "value": "Austria"}\n',
     "notify.sh": "#!/bin/sh\nexit 0\n",
     "redis.conf.j2": "{% include 'etc/redis/redis.conf.j2' %}\nslowlog-max-len 77\n",
     "rules.yml": "groups: [{name: shop, rules: [{alert: ShopClosed, expr: vector(0) > 1}]}]\n",

@@ -120,7 +120,9 @@ CITUS_BILLING = BILLING | {"access": "read_write"}
 AUDIT = {"name": "audit", "password": "throw-away-1-of-the-audit"}
 FULL = {"maxmemory": "64mb", "maxmemory-policy": "noeviction", "appendonly": True}
 COUNTRY = {"key": "country:{code}", "type": "string", "ttl": 1800}
-WARMED = COUNTRY | {"warm": {"sql": "SELECT 'at' AS code, 'Austria' AS value", "every": "10min"}}
+WARMED = COUNTRY | {"warm": {"file": "INVENTORY/countries.jsonl", "every": "10min"}}
+# The stack has no database, so no step may trigger this query.
+QUERIED = COUNTRY | {"key": "city:{code}", "warm": {"sql": "SELECT 1 AS code, 'Graz' AS value", "after": ["restart"]}}
 RECEIVER = {"name": "shop", "webhook_configs": [{"url": "http://127.0.0.1:9/alerts"}]}
 SOURCE = (
     "systemd-run --collect --unit source redis-server --port 7000 --dir /tmp --requirepass throw-away-of-the-source"
@@ -140,7 +142,7 @@ TLS = {"redis_tls": "required", "redis_certificate_names": ["orders.example.com"
 POOL = {"citus_pgbouncer_pool_mode": "transaction", "citus_pgbouncer_pool_size": 23}
 POOL |= {"citus_pgbouncer_config": {"max_client_conn": 345}}
 RETENTION = {"monitoring_retention": "7d", "monitoring_retention_size": "2GB"}
-WARMING = {"cache_families": {"country": WARMED}, "cache_metrics_rate": 1236}
+WARMING = {"cache_families": {"country": WARMED, "city": QUERIED}, "cache_metrics_rate": 1236}
 WARMING |= {"cache_warm_database": {"host": "NET.21", "name": "shop", "user": "reader"}, "cache_warm_rate": 1234}
 WARMING |= {"cache_warm_password": "throw-away-of-the-reader", "cache_warm_maxmemory_ratio": 0.75}
 WARMING |= {"cache_warm_timeout": 1235, "cache_warm_query_timeout": 123, "cache_metrics_interval": "17min"}
