@@ -35,6 +35,7 @@ GROUPS = {"redis": "orders", "cache": "orders", "citus": "citus", "etcd": "citus
 GROUPS |= dict.fromkeys(("redis_proxy", "citus_proxy", "app_env"), "app")
 # These configure a whole machine, so the steps set them for all hosts.
 MACHINE_VARIABLES = ("redis_version", "redis_package_hold", "redis_unattended_upgrades", "redis_tune_kernel")
+MACHINE_VARIABLES += ("redis_flavor",)
 ROUTINE = [{"ansible.builtin.import_playbook": f"cistern.core.{name}"} for name in ("site", "app_env")]
 # Files on the controller that variables refer to.
 FILES = {
