@@ -37,6 +37,8 @@ FAULT_SHARE = 0.25
 CTRL_C_SHARE = 0.25
 # Redis replicates asynchronously, so a fault may lose the writes of its last moment.
 REPLICATION_LAG_SECONDS = 1
+# Prints the running modules, and the pending rollback of firewall rules that no run has confirmed.
+UNFINISHED = "pgrep -f '[A]nsiballZ_'; systemctl list-units --no-legend 'cistern-firewall-trial.*'"
 
 
 def draw_steps(cases: Sequence[Case], machines: Sequence[int], seed: int) -> Iterator[str]:
@@ -70,10 +72,10 @@ def press_ctrl_c(task: int, stack: Stack) -> None:
         faults.press_ctrl_c(process)
     process.communicate(timeout=SETTLE_SECONDS)
 
-    def find_modules() -> list[str]:
-        return [each.name for each in stack.list_used_machines() if each.run("pgrep -f '[A]nsiballZ_'; true")]
+    def find_busy_machines() -> list[str]:
+        return [each.name for each in stack.list_used_machines() if each.run(UNFINISHED)]
 
-    raise_if_any([f"Ctrl-C: a module is still running on {name}" for name in settle(find_modules)])
+    raise_if_any([f"Ctrl-C: a step has not finished on {name}" for name in settle(find_busy_machines)])
 
 
 def inject_fault(session: Session, fault: str, machine: Machine) -> None:

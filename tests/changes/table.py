@@ -242,7 +242,8 @@ def list_sentinel_cases() -> list[Case]:
     new_shop = SHOP | {"password": "throw-away-2-of-the-shop"}
     return [
         at("redis_config", {"hz": 20}, shows="redis: hz 20", effect=LIVE),
-        at("redis_sentinel_quorum", 3, shows="6400 3"),
+        # Alone, because this quorum prevents the failover from a dead machine.
+        at("redis_sentinel_quorum", 3, shows="6400 3", alone=True),
         at("redis_sentinel_config", {"failover-timeout": 45000}, shows="failover-timeout orders 45000"),
         at("redis_sentinel_deployments", ["orders"]),
         at("redis_initial_primary", "node3"),
