@@ -36,7 +36,8 @@ def validate_cluster(deployment: Deployment, spec: DeploymentSpec) -> Iterator[F
             "CLUSTER_TOO_FEW_PRIMARIES",
             f"{len(nodes)} instances with {format_count(replicas, 'replica')} per primary give {wanted} primaries. "
             "That is too few to keep a majority for a failover when one primary fails",
-            f"Use at least {MIN_PRIMARIES * (replicas + 1)} instances, or fewer replicas",
+            f"Use at least {MIN_PRIMARIES * (replicas + 1)} instances, or fewer replicas. For a single primary, "
+            "change redis_mode from cluster to standalone, replication or sentinel",
             where,
         )
         return

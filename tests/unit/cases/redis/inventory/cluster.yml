@@ -306,7 +306,7 @@ cluster_rejects_two_primaries:
       machine: 10.0.0.1
       says: {redis_address: 10.0.0.1, redis_instance: second, redis_port: 6380}
   errors:
-    - [CLUSTER_TOO_FEW_PRIMARIES, cache, redis_cluster_replicas, [4, 1, 2, 6]]
+    - [CLUSTER_TOO_FEW_PRIMARIES, cache, redis_cluster_replicas, [4, 1, 2, 6], redis_mode, standalone]
 
 cluster_rejects_unsatisfiable_min_replicas_to_write:
   common:
