@@ -176,4 +176,16 @@ def warn_of_leftovers(spec: Spec, deployments: Deployments, observed: Observed) 
                 "redis_backup",
             )
             found.append(affect(warning.as_warning(), [instance.name]))
+        cache_jobs = {f"/etc/cistern/cache-{job}-{instance.service_name}.json" for job in ("warm", "metrics")}
+        if result and cache_jobs.intersection(result.facts.programs) and not instance.has_cache_families:
+            warning = Finding(
+                "CACHE_DISABLED",
+                f"is empty, so the cache role removes the cache jobs of {instance.deployment}. It keeps the files that "
+                "all cache jobs of a machine share: /etc/sysusers.d/cistern-warm.conf, "
+                "/etc/sysusers.d/cistern-report.conf, /var/lib/cistern/cache-warm and "
+                "/usr/local/lib/cistern/programs/cache",
+                "On a machine without other cache jobs, you can delete them and run `userdel cistern-warm`",
+                "cache_families",
+            )
+            found.append(affect(warning.as_warning(), [instance.name]))
     return merge_hosts(found, spec.instances)

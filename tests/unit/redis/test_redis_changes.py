@@ -101,6 +101,8 @@ def test_member_must_listen_on_the_address_that_it_announces(variable, bind, oth
         ({"tls": "both"}, {}, [Message("TLS_FILES_KEPT", "/etc/ssl/cistern-redis/cache")]),
         ({"tls": "required"}, {}, []),
         ({}, {"needs_changes": {"backup_left": True}}, [Message("BACKUP_DISABLED", "redis_backup")]),
+        ({}, {"facts": {"programs": ["/etc/cistern/cache-warm-redis.json"]}}, [Message("CACHE_DISABLED")]),
+        ({}, {"facts": {"programs": ["/etc/cistern/cache-warm-redis-other.json"]}}, []),
     ],
 )
 def test_disabling_a_feature_reports_what_remains(report, fields, expected):
