@@ -76,7 +76,8 @@ def main() -> None:
             if text := files.explain_inaccessible_parent(file.path, file.owner):
                 remedy = "Grant access (chmod o+x), or choose another path."
                 raise Refused(Finding("FILE_DIRECTORY_INACCESSIBLE", f"Nothing was written: {text}", remedy))
-        paths = [*filter(None, [spec.path, spec.client_key])]
+        # Files with an owner of their own are in Cistern's directories, where a server may also use them.
+        paths = [*filter(None, [spec.path, spec.client_key]), *(file.path for file in spec.files if not file.owner)]
         records = leftovers.plan_records(spec.records, spec.host, paths)
         marker = leftovers.describe_restart_marker(spec.records, spec.host) if spec.restarts else None
         if marker and (changes.writes or spec.has_new_certificate):

@@ -1,4 +1,4 @@
-"""Find the files with secrets and the proxies that an application host no longer needs.
+"""Find the files and the proxies that an application host no longer needs.
 
 They are only reported, because the running application may still use them. Nothing else on the host names a former
 file, so each path has a record that only root can write. The host that wrote a path last owns its record.
@@ -44,7 +44,7 @@ def find_former_files(directory: str, host: str, paths: Sequence[str]) -> Iterat
         if owner == host and _resolve(path) not in current:
             yield Finding(
                 "APP_ENV_FORMER_FILE",
-                f"{path} has credentials from an earlier run, and is no longer updated",
+                f"{path} is from an earlier run, may contain credentials, and is no longer updated",
                 f"Once the application no longer reads it, run: {shlex.join(['rm', path, record])}",
             ).as_warning()
 

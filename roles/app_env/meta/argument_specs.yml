@@ -18,7 +18,7 @@ argument_specs:
       app_env_deployment:
         description:
           - The Redis deployment that the application uses. Required if the inventory has more than one.
-          - B(On change:) live. No data is copied. The former policy file stays, and each run reports a former client key until you delete it.
+          - B(On change:) live. No data is copied. Each run reports a former policy file or client key until you delete it.
         type: str
         default: ''
       app_env_primary:

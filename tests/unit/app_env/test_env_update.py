@@ -337,6 +337,15 @@ def test_reports_a_former_file_until_it_is_deleted_or_used_again(tmp_path):
 
 
 @needs_root
+def test_reports_a_former_cache_policy(tmp_path):
+    policy = {"path": str(tmp_path / "policy.json"), "owner": "", "group": "", "mode": "0640", "content": "{}"}
+    options = {"host": "app1", "records": str(tmp_path / "records")}
+    assert not run(tmp_path / ".env", files=[policy], **options)["warnings"]
+    [warning] = run(tmp_path / ".env", **options)["warnings"]
+    assert policy["path"] in warning
+
+
+@needs_root
 def test_former_path_that_links_to_the_file_is_not_reported(tmp_path):
     old, new, options = tmp_path / "old.env", tmp_path / "new.env", {"host": "app1", "records": f"{tmp_path}/records"}
     run(old, **options)
