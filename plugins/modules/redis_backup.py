@@ -90,7 +90,8 @@ def main() -> None:
     found = records.load(TakeResult, content, ignore_unknown=True)
     if found.warning:
         module.warn(str(found.warning))
-    module.exit_json(Result(found.took, [str(found.message)], found.took, found.snapshot))
+    # A job that skips the copy still updates its state and metrics, and check mode cannot predict the selection.
+    module.exit_json(Result(True, [str(found.message)], found.took, found.snapshot))
 
 
 if __name__ == "__main__":

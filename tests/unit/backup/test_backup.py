@@ -225,13 +225,13 @@ def test_backup_in_check_mode_does_not_start_the_systemd_unit(run_module):
 
 
 @pytest.mark.parametrize("mine", [True, False])
-def test_backup_module_reports_changed_only_on_the_instance_that_took_the_backup(run_module, mine):
+def test_backup_module_reports_the_change_that_check_mode_predicts_on_every_instance(run_module, mine):
     found = run_module(
         fake_unit(ok=True, message=Finding("BACKUP_CREATE", "what it did"), took=mine, snapshot=build_backup("1"), at=1)
     )
     assert found == {
         "failed": False,
-        "changed": mine,
+        "changed": True,
         "steps": ["[BACKUP_CREATE] what it did"],
         "performed": mine,
         "snapshot": records.dump(build_backup("1")),
