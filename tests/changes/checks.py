@@ -32,6 +32,9 @@ VOLATILE = re.compile(
     r": (replicaof|slaveof)\b"
     r"|: sentinel (monitor|known-\w+|\w+-epoch) "
     r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
+    r"|: setting (transaction_read_only|in_hot_standby) |/postgresql\.conf: # recovery\.conf$"
+    # PgBouncer listens only on the primary. Its unit and its port in the configuration are compared on all members.
+    r"| listener 10\.\S+:643\d: "
 )
 GENERATED_PASSWORD = re.compile(r"(\S+) line (/etc/cistern/cistern-\w+\.password): (\w+)")
 SERVER_START = re.compile(r"\[\w*RESTART\w*\]")

@@ -125,7 +125,8 @@ def main():
     for path in glob.glob("/var/lib/postgresql/*/*/postmaster.pid"):
         read_postgresql(Path(path).read_text().splitlines()[3])
     for path in glob.glob("/var/lib/postgresql/*/*/patroni.dynamic.json"):
-        add("patroni", "configuration", [f"{key} {value}" for key, value in json.loads(Path(path).read_text()).items()])
+        settings = json.loads(Path(path).read_text())
+        add("patroni", "configuration", [f"{key} {json.dumps(settings[key], sort_keys=True)}" for key in settings])
     failed = read_system()
     print(json.dumps({"facts": facts, "starts": starts, "roles": roles, "failed": failed}))
 
