@@ -56,7 +56,9 @@ def read_files():
             children[:] = [child for child in children if child not in ("shared", "archive", "alternatives", "certs")]
             for path in (Path(directory, name) for name in names):
                 if path.is_symlink():
-                    add("link", path, [os.readlink(path)] if OWN_UNIT.search(path.name) else [])
+                    # A package's SysV links stay with the package, and systemd uses its unit instead.
+                    if OWN_UNIT.search(path.name) and not path.match("/etc/rc?.d/*"):
+                        add("link", path, [os.readlink(path)])
                     continue
                 text = path.read_text(errors="replace")
                 lines = text.splitlines()
