@@ -37,7 +37,8 @@ VOLATILE = re.compile(
     r"| listener 10\.\S+:643\d: "
 )
 GENERATED_PASSWORD = re.compile(r"(\S+) line (/etc/cistern/cistern-\w+\.password): (\w+)")
-SERVER_START = re.compile(r"\[\w*RESTART\w*\]")
+# Patroni restarts a primary to demote it.
+SERVER_START = re.compile(r"\[(\w*RESTART\w*|CITUS_SWITCHOVER)\]")
 DISCONNECTED = "redis_up == 0 and timestamp(redis_up) > {0} or pg_up == 0 and timestamp(pg_up) > {0}"
 FETCH = "python3 -c 'import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())'"
 

@@ -358,7 +358,11 @@ def list_citus_cases() -> list[Case]:
         at("etcd_peer_port", 2390),
         Case("citus_group-refused", CITUS, [Step(REFUSED, regrouped)]),
         operate(CITUS, "citus_restart", RESTART),
-        operate(CITUS, "citus_switchover", RESTART, target="node1"),
+        # Either member may be the primary at first, and the operation leaves a standby alone.
+        Case("citus_switchover", CITUS, [
+            Step(RESTART, operation="citus_switchover", arguments={"cistern_target": host})
+            for host in ("node1", "node2")
+        ]),
         operate(CITUS, "citus_backup", LIVE),
     ]  # fmt: skip
 
