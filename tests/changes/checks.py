@@ -27,6 +27,8 @@ BYSTANDER = "redis-other"
 # A reload of the proxy closes connections, so one attempt can fail. The next one reconnects.
 TOLERATED_FAILURES = 2
 SETTLE_SECONDS = 180
+# No revert drops these objects, so a repeated row finds them.
+KEPT_DATA = ("table ", "extension ")
 # Facts that the servers change by themselves, or that depend on which one is the primary.
 VOLATILE = re.compile(
     r": (replicaof|slaveof)\b"
@@ -86,7 +88,7 @@ def check_effect(step: Step, shows: list[str], before: Snapshot, after: Snapshot
     for text in shows:
         if not any(text in fact for fact in after.facts):
             yield f"effect: no machine shows {text!r}"
-        elif all(fact in before.facts for fact in after.facts if text in fact):
+        elif not text.startswith(KEPT_DATA) and all(fact in before.facts for fact in after.facts if text in fact):
             yield f"effect: {text!r} was already there, so the table's row proves nothing"
 
 
@@ -123,7 +125,7 @@ def check_revert(earlier: Snapshot, after: Snapshot, reports: str) -> Iterator[s
     """A difference is in order if a note or warning names its file, directory, unit, listener or user."""
     for line in list_differences(mask_generated_passwords(earlier), mask_generated_passwords(after)):
         kind, subject, detail = re.match(r"\S+ \S+ (\w+) (\S+): (.*)", line).groups()
-        is_data = kind == "postgresql" and detail.startswith(("table ", "extension "))
+        is_data = kind == "postgresql" and detail.startswith(KEPT_DATA)
         if user := re.match(r"(?:user|role) (\S+)", detail):
             names = [user[1]]
         elif subject.startswith("/"):
