@@ -62,7 +62,9 @@ class Run:
 
     @property
     def changed_hosts(self) -> set[str]:
-        return set(re.findall(r"^(\S+) +: ok=\d+ +changed=[1-9]", self.output, re.MULTILINE))
+        """The recap omits a host that changed by delegation, such as a proxy that follows its servers."""
+        delegates = set(re.findall(r"^changed: \[\S+ -> ([\w.-]+)", self.output, re.MULTILINE)) - {"localhost"}
+        return delegates | set(re.findall(r"^(\S+) +: ok=\d+ +changed=[1-9]", self.output, re.MULTILINE))
 
     @property
     def steps(self) -> list[str]:
