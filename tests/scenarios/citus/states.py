@@ -31,10 +31,10 @@ def check_and_run(playbook, extra_vars=None, options=(), name=None):
 
 
 def _comparable_steps(run):
-    """Return {host: steps} without progress reports and sizes, which vary under load."""
+    """Return {host: steps} without progress reports, sizes and the labels and durations of backups."""
     return {
         name: [
-            re.sub(r"\d+ (bytes|[kMG]B)", "", step)
+            re.sub(r"\d+ (bytes|[kMG]B)|(?<=\[BACKUP_CREATE\]).*|(?<=\[BACKUP_CREATE_RESTORE_POINT\]).*", "", step)
             for step in run.steps(name)
             if step != Message("CITUS_MOVE_PROGRESS")
         ]

@@ -47,6 +47,7 @@ def test_rerun_adds_a_worker_whose_installation_was_killed(playbook, coordinator
         run = states.check_and_run(playbook, options=JOINED)
     assert Message("CITUS_NODE_ADD", SPARE) in run.steps("coordinator")
     assert Message("CITUS_REBALANCE_START") in run.steps("coordinator")
+    assert Message("BACKUP_CREATE_RESTORE_POINT") in run.steps("coordinator")
     assert states.start_times(cluster.values()) == before
     assert states.shard_counts(coordinator)[spare.address] >= 4 and states.is_fully_connected(coordinator, len(joined))
     assert spare.run(f"tail -1 {spare.directory}/start.conf").strip() == "auto"
@@ -148,6 +149,7 @@ def test_rerun_removes_a_worker_after_the_run_that_was_draining_it_was_killed(
         coordinator.execute("SELECT citus_rebalance_wait()")
         run = states.check_and_run(playbook, {"cistern_target": SPARE}, JOINED, name="citus_remove")
     assert Message("CITUS_NODE_REMOVE", SPARE) in run.steps("coordinator")
+    assert Message("BACKUP_CREATE_RESTORE_POINT") in run.steps("coordinator")
     assert states.should_have_shards(coordinator) == {worker.address: True for worker in workers}
     assert set(states.shard_counts(coordinator)) == {worker.address for worker in workers}
     states.assert_unchanged(playbook, options=leaving)
