@@ -52,6 +52,7 @@ class BackupModel:
         )
         self.stanza = self.node.format_stanza_name(self.node)
         self._job_path = f"/etc/cistern/citus-backup-{self.node.cluster}.json"
+        self._state_path = f"{self.node.backup_state_dir}/facts.json"
         self._metrics_path = f"{METRICS_DIR}/{self.node.backup_unit}.prom"
 
     @property
@@ -131,7 +132,7 @@ class BackupModel:
             repository=backup.describe_repository(self.settings),
             stanzas=[self.node.format_stanza_name(each) for each in self.cluster.present_nodes],
             job_file=self._job_path,
-            state_file=f"{self.node.backup_state_dir}/facts.json",
+            state_file=self._state_path,
         )
 
     def build_units_spec(self) -> UnitsSpec:
@@ -190,7 +191,8 @@ class BackupModel:
             f"{prefix}-stanza.service": "etc/systemd/system/cistern-citus-backup-stanza.service.j2",
         }
         if not self.settings:
-            return [build_file_spec(path, absent=True) for path in templates]
+            # The WAL archive gets a gap, so the recorded restore point must not count if backups are enabled again.
+            return [build_file_spec(path, absent=True) for path in (self._state_path, *templates)]
         values = {
             "job": self._build_job_config(self.settings),
             "server_unit": self.node.unit,

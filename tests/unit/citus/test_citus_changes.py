@@ -225,3 +225,10 @@ def test_unsafe_link_in_another_cluster_does_not_block_a_new_node(install_cluste
     monkeypatch.setattr(identity, "list_postgres_clusters", lambda: clusters)
     monkeypatch.setattr(fs, "open", mock.Mock(side_effect=fs.UnsafePath()))
     assert [*identity.list_installed_clusters()] == []
+
+
+def test_disabling_backups_removes_the_record_of_the_last_restore_point():
+    """Otherwise, the rerun of an interrupted run that enables them again would take no backup."""
+    record = citus_observation.build_request(resolve(**BACKUP)).coverage.state_file
+    assert record in [file.path for file in SPECS["backup_units"](resolve()).files if file.absent]
+    assert record not in [file.path for file in SPECS["backup_units"](resolve(**BACKUP)).files]
