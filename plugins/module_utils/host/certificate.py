@@ -187,8 +187,12 @@ def _check_certificate(
     if common_name and decoded["subject"] != ((("commonName", common_name),),):
         return Finding("TLS_CERT_WRONG_COMMON_NAME", f"the certificate's common name is not {common_name}")
     named = {_normalize_host_name_or_ip(str(entry[1])) for entry in decoded.get("subjectAltName", ())}
-    missing = [name for name in names if _normalize_host_name_or_ip(name) not in named]
-    return Finding("TLS_CERT_NAME_MISMATCH", f"the certificate is not valid for {missing[0]}") if missing else None
+    if missing := [name for name in names if _normalize_host_name_or_ip(name) not in named]:
+        return Finding("TLS_CERT_NAME_MISMATCH", f"the certificate is not valid for {missing[0]}")
+    # A client certificate has no `names` to compare.
+    if names and named - {*map(_normalize_host_name_or_ip, names)}:
+        return Finding("TLS_CERT_NAME_MISMATCH", "the certificate has a name that is no longer in the inventory")
+    return None
 
 
 def _is_trusted(certificate: str, key: str, authorities: str) -> bool:

@@ -155,7 +155,11 @@ def test_required_certificate_name_must_fully_match_a_subject_alternative_name(n
 
 @pytest.mark.parametrize("name", ["DB.example.org", "2001:db8:0::1"])
 def test_certificate_names_ignore_case_and_ipv6_notation(node, name):
-    assert renewal_reason({**node(), "names": [name]}) is None
+    assert renewal_reason({**node(), "names": [name, *NAMES]}) is None
+
+
+def test_renews_certificate_that_has_a_deleted_name(node):
+    assert renewal_reason(node(names=[*NAMES, "old.example.org"])) == Message("TLS_CERT_NAME_MISMATCH")
 
 
 @pytest.mark.parametrize("text", ["", "garbage"])
