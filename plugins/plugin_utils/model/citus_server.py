@@ -268,11 +268,13 @@ class ServerModel(ClusterModel):
         )
 
     def _list_standbys_with_lowered_limits(self) -> list[str]:
-        """Return the standbys that can restart with lower limits only after their primaries have."""
-        return [
-            node.host
-            for primary, members in zip(self.primaries, self.node_groups)
-            if primary.host in self.configured and self.configured[primary.host].lowers_limits
-            for node in members
-            if node.host != primary.host and node.host in self.play_hosts and node.is_present
-        ]
+        """Return the standbys that can restart with lower limits only after their primaries have.
+
+        The present primary comes last, because a restart of its Patroni makes it a standby with the old limits.
+        """
+        hosts: list[str] = []
+        for primary, members in zip(self.primaries, self.node_groups):
+            if primary.host in self.configured and self.configured[primary.host].lowers_limits:
+                hosts += [node.host for node in members if node.host != primary.host and node.is_present]
+                hosts += [] if self["ansible_check_mode"] else [primary.host]
+        return [host for host in hosts if host in self.play_hosts]

@@ -110,7 +110,12 @@ def test_standbys_restart_first_and_the_coordinator_last():
 
 def test_primary_restarts_before_its_standbys_if_a_limit_such_as_max_connections_is_lowered():
     configured = {"w2": {"pending": ["restart"], "lowers_limits": True}}
-    assert citus_specs.derive("changes", resolve("c1", configured))["restarts"] == ["w2", "w1"]
+    assert citus_specs.derive("changes", resolve("c1", configured, ansible_check_mode=True))["restarts"] == ["w2", "w1"]
+
+
+def test_primary_that_may_have_been_demoted_gets_the_lowered_limit_after_its_successor():
+    variables = resolve("c1", {"w2": {"pending": ["restart"], "lowers_limits": True}}, ansible_check_mode=False)
+    assert citus_specs.derive("changes", variables)["restarts"] == ["w2", "w1", "w2"]
 
 
 def test_worker_group_being_removed_is_drained_before_patroni_stops_and_unregistered_afterwards():
