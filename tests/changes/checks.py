@@ -35,6 +35,8 @@ VOLATILE = re.compile(
     r"|: sentinel (monitor|known-\w+|\w+-epoch) "
     r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
     r"|: setting (transaction_read_only|in_hot_standby) |/postgresql\.conf: # recovery\.conf$"
+    # Patroni's copies of the files from before the latest start.
+    r"| /etc/postgresql/\S+\.backup: "
     # PgBouncer listens only on the primary. Its unit and its port in the configuration are compared on all members.
     r"| listener 10\.\S+:643\d: "
 )
@@ -74,7 +76,9 @@ def check_refusal(step: Step, old: dict, new: dict, done: Run) -> Iterator[str]:
         return
     for variable in (key for key in step.edits if "/" not in key):
         values = [] if "password" in variable else [old[variable], new[variable]]
-        for word in [variable, *(value for value in values if type(value) in (str, int) and "{" not in str(value))]:
+        # A computed default is a template or a description.
+        literals = [value for value in values if type(value) in (str, int) and not re.search("[{ ]", str(value))]
+        for word in [variable, *literals]:
             if str(word) not in done.failure:
                 yield f"effect: the refusal does not name {word}: {done.failure}"
 

@@ -44,6 +44,7 @@ FILES = {
     "redis.conf.j2": "{% include 'etc/redis/redis.conf.j2' %}\nslowlog-max-len 77\n",
     "rules.yml": "groups: [{name: shop, rules: [{alert: ShopClosed, expr: vector(0) > 1}]}]\n",
 }
+PROBE = f"python3 - <<'PROBE'\n{(HERE / 'probe.py').read_text(encoding='utf-8')}\nPROBE"
 RUN_TIMEOUT_SECONDS = 1800
 # Values of an edit: delete the variable or host, or return to the stack's own value.
 DELETE, REVERT = "<deleted>", "<reverted>"
@@ -198,11 +199,10 @@ class Stack:
         return [self.machines[number] for number in sorted(self._list_used_numbers())]
 
     def take_snapshot(self) -> Snapshot:
-        script = f"python3 - <<'PROBE'\n{(HERE / 'probe.py').read_text(encoding='utf-8')}\nPROBE"
         snapshot = Snapshot(set(), {}, {}, [])
         machines = self.list_used_machines()
         with ThreadPoolExecutor() as pool:
-            for machine, text in zip(machines, pool.map(lambda machine: machine.run(script), machines)):
+            for machine, text in zip(machines, pool.map(lambda machine: machine.run(PROBE), machines)):
                 found = json.loads(text)
                 snapshot.facts.update(f"{machine.name} {fact}" for fact in found["facts"])
                 snapshot.starts.update({f"{machine.name} {server}": at for server, at in found["starts"].items()})
