@@ -40,6 +40,8 @@ class Preparation:
     applies_firewall: bool
     # Whether the host installs its packages before these tasks, because none of them must precede the installation.
     can_install_first: bool = False
+    # Whether the inspection skipped the certificate because redis_tls is off, although this run still uses TLS.
+    inspects_certificate: bool = False
 
 
 @dataclass(frozen=True)
@@ -224,7 +226,8 @@ def plan_preparation(variables: HostVariables) -> Preparation:
     precedes_installation = (
         checks_proxies or applies_firewall or bool(instance.plan.upgrades) or (apt.is_needed and apt.changes_repository)
     )
-    follows_installation = (
+    inspects_certificate = instance.has_tls and not instance.check.deployments[instance.deployment_name].has_tls
+    follows_installation = inspects_certificate or (
         (apt.is_needed and apt.needs_more_tasks)
         or instance.host in instance.selected.moved_primaries.values()
         or instance.plan_instance_certificates().is_needed
@@ -233,6 +236,7 @@ def plan_preparation(variables: HostVariables) -> Preparation:
         is_needed=precedes_installation or follows_installation,
         applies_firewall=applies_firewall,
         can_install_first=apt.is_needed and not precedes_installation,
+        inspects_certificate=inspects_certificate,
     )
 
 

@@ -50,6 +50,11 @@
       when: __redis_apt.is_needed and __redis_apt.needs_more_tasks
       tags: [redis, redis_install]
 
+    - name: Inspect the certificate of an instance that has not left TLS yet
+      ansible.builtin.include_tasks: {file: machine.yml, apply: {tags: [redis, redis_configure]}}
+      when: __redis_preparation.inspects_certificate
+      tags: [redis, redis_configure]
+
     - name: Issue the certificates of the instance
       ansible.builtin.include_tasks: {file: certificates.yml, apply: {tags: [redis, redis_configure]}}
       vars: {__redis_tls: "{{ __redis_certificates }}"}
