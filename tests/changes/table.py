@@ -333,9 +333,9 @@ def list_citus_cases() -> list[Case]:
         at("citus_proxy_port", 5442, shows="127.0.0.1:{}: open", alone=True),
         at("citus_backup", DELETE, effect=RESTART, alone=True),
         Case("citus_pgbouncer", CITUS, [
-            Step(LIVE, {"citus_pgbouncer": True}, [":6432: open"]),
+            Step(LIVE, {"citus_pgbouncer": True, "citus_pgbouncer_port": 6434}, [":6434: open"]),
             Step(LIVE, POOL, ["pool_mode = transaction", "pool_size = 23", "max_client_conn = 345"]),
-            Step(RESTART, {"citus_pgbouncer_port": 6433}, [":6433: open"]),
+            Step(REFUSED, {"citus_pgbouncer_port": 6433}),
             Step(LIVE, dict.fromkeys([*POOL, "citus_pgbouncer", "citus_pgbouncer_port"], REVERT)),
         ]),
         Case("citus_node_state", CITUS, [

@@ -38,6 +38,21 @@ def find_renamed_cluster(node: Node, nodes: Sequence[Node], report: NodeDrift) -
                 )
 
 
+def find_changed_pgbouncer_port(node: Node, report: NodeDrift) -> Iterator[Finding]:
+    """Yield an error if PgBouncer would restart on another port. This applies only to a cluster with proxies."""
+    current = report.pgbouncer_port
+    if node.pgbouncer and current and current != node.pgbouncer.port:
+        wanted = node.pgbouncer.port
+        yield Finding(
+            "CITUS_PGBOUNCER_PORT_CHANGED",
+            f"is {wanted}, but PgBouncer uses {current}. The proxies' clients could not connect between PgBouncer's "
+            "restart and the update of the proxies",
+            "Set citus_pgbouncer: false for one run, and then enable it with the new port; see "
+            f"docs/citus/pgbouncer.md. Or restore citus_pgbouncer_port: {current}",
+            "citus_pgbouncer_port",
+        )
+
+
 def list_repositories(node: Node, facts: Facts) -> dict[str, Repository]:
     """Return the APT repositories by name."""
     pgdg = dataclasses.replace(

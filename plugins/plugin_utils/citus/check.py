@@ -273,6 +273,8 @@ class _Hosts:
                 *changes.find_unapplied_values(node, self.reports[node.host], observed.node_facts),
                 *changes.find_disabled_features(node, observed.node_facts),
             ]
+            if self.result.has_proxies:
+                own += changes.find_changed_pgbouncer_port(node, self.reports[node.host])
             found += [(finding, node.host) for finding in own]
         return merge_by_host(found)
 

@@ -222,7 +222,8 @@ argument_specs:
       citus_pgbouncer_port:
         description:
           - TCP port of PgBouncer.
-          - B(On change:) restart. Only PgBouncer restarts. The proxies follow, and other clients need the new port from C(cistern.core.app_env).
+          - B(On change:) restart. Only PgBouncer restarts, and its clients need the new port from C(cistern.core.app_env). If the cluster has proxies,
+            the change is refused. Disable O(citus_pgbouncer) for one run, and then enable it with the new port.
         type: int
         default: 6432
       citus_pgbouncer_pool_mode:

@@ -232,3 +232,31 @@ def test_disabling_backups_removes_the_record_of_the_last_restore_point():
     record = citus_observation.build_request(resolve(**BACKUP)).coverage.state_file
     assert record in [file.path for file in SPECS["backup_units"](resolve()).files if file.absent]
     assert record not in [file.path for file in SPECS["backup_units"](resolve(**BACKUP)).files]
+
+
+@pytest.mark.parametrize(
+    ("installed", "is_enabled", "proxy_hosts", "is_refused"),
+    [
+        (6432, True, ["app1"], True),
+        (6432, True, [], False),
+        (6433, True, ["app1"], False),
+        (6432, False, ["app1"], False),
+        (None, True, ["app1"], False),
+    ],
+)
+def test_refuses_a_new_pgbouncer_port_only_behind_proxies(installed, is_enabled, proxy_hosts, is_refused, monkeypatch):
+    monkeypatch.setattr(check.proxies, "list_proxy_hosts", lambda _inventory: proxy_hosts)
+    monkeypatch.setattr(check.proxies, "validate_proxies", lambda *_args: [])
+    findings, result = validate({"pgbouncer_port": installed}, citus_pgbouncer=is_enabled, citus_pgbouncer_port=6433)
+    refusal = Message("CITUS_PGBOUNCER_PORT_CHANGED", "citus_pgbouncer_port", 6433, 6432, "citus_pgbouncer: false")
+    assert findings == ([refusal] if is_refused else [])
+    assert (result is None) == is_refused
+
+
+def test_reads_the_port_of_pgbouncer_from_its_unit(monkeypatch):
+    variables = resolve(citus_pgbouncer=True, citus_pgbouncer_port=6433)
+    files = citus_specs.derive("pgbouncer", variables)["files"]
+    texts = {file["path"]: citus_specs.render(variables, [file]) for file in files}
+    monkeypatch.setattr(fs, "read_text_or_empty", lambda path: texts.get(path, ""))
+    assert identity.read_pgbouncer_port("citus") == 6433
+    assert identity.read_pgbouncer_port("other") is None

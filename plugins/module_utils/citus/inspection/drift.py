@@ -21,7 +21,7 @@ from ..nodes.plan import collect_node_warnings
 from ..nodes.spec import NodesSpec
 from ..patroni.api import ApiError
 from ..server.apply import FAILURES, describe_failure
-from ..server.identity import list_installed_clusters
+from ..server.identity import list_installed_clusters, read_pgbouncer_port
 from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
 from ..server.plan import check_etcd_hosts, is_open_to_proxies, list_warnings, plan_server_changes
@@ -94,6 +94,7 @@ def describe_node(server: Server) -> NodeDrift:
         postgres_uid=read_superuser_uid(),
         awaits_archiving=bool(spec.archive_command and archive_mode and archive_mode.setting == "off"),
         admits_proxies=is_open_to_proxies(spec, state),
+        pgbouncer_port=read_pgbouncer_port(spec.cluster),
         package_sources=re.findall(r"^URIs: (.*)", fs.read_text_or_empty(SOURCES_FILE), re.MULTILINE),
         other_clusters=[] if state.configured_data else [*list_installed_clusters()],
     )

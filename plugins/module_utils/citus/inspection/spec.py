@@ -77,6 +77,8 @@ class NodeDrift(Drift):
     awaits_archiving: bool = False
     # Whether Patroni's installed configuration is open to the proxies.
     admits_proxies: bool = False
+    # The port of the installed PgBouncer service.
+    pgbouncer_port: int | None = None
     # The URIs in SOURCES_FILE.
     package_sources: list[str] = field(default_factory=list)
     # The machine's other nodes, if this one is not installed.

@@ -64,3 +64,10 @@ def list_installed_clusters() -> Iterator[InstalledCluster]:
             continue
         if names and found.start == "auto" and _CLUSTER_NAME.fullmatch(found.name):
             yield InstalledCluster(version, cluster, found.port, found.directory, names["citus_database"])
+
+
+def read_pgbouncer_port(cluster: str) -> int | None:
+    """Return the port in the unit file of a node's PgBouncer, or None if the node has no PgBouncer."""
+    unit = fs.read_text_or_empty(f"/etc/systemd/system/cistern-pgbouncer-{cluster}.service")
+    match = re.search(r"^Description=.* port ([0-9]+)$", unit, re.MULTILINE)
+    return int(match[1]) if match else None
