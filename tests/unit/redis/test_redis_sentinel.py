@@ -421,3 +421,12 @@ def test_order_of_sentinel_bind_addresses_matters_on_redis_6_but_not_on_redis_7(
 def test_reads_the_log_path_from_sentinel_conf():
     assert conf.get_log_file(CONTENT) == "/var/log/redis/redis-sentinel.log"
     assert conf.get_log_file("port 1\n") == conf.get_log_file('logfile ""\n') == ""
+
+
+@pytest.mark.parametrize(
+    ("tls_port", "codes"), [("27400", []), ("0", ["SENTINEL_UNKNOWN_REPLICA", "SENTINEL_UNKNOWN_PEER"])]
+)
+def test_reports_no_unknown_members_while_tls_is_being_disabled(tls_port, codes):
+    known = {"cache": {"replicas": ["10.0.0.2 7400"], "sentinels": ["10.0.0.2 27400"]}}
+    spec, state = load({}, {"settings": {"tls-port": [tls_port]}, "known": known})
+    assert list_operator_warnings(spec, state) == [*map(Message, codes)]

@@ -109,7 +109,9 @@ def list_operator_warnings(spec: SentinelSpec, state: LocalSentinelState) -> lis
             )
         )
     found += _list_limits_of_old_sentinels(spec, state)
-    for each in spec.deployments:
+    # While TLS is being disabled, the first inspection expects plain ports, but the Sentinel still lists TLS ports.
+    is_leaving_tls = not spec.certificate and "".join(state.settings.get("tls-port", [])) not in ("", "0")
+    for each in () if is_leaving_tls else spec.deployments:
         unknown, suffix = find_members_not_in_inventory(each.name, state), f"{each.name}, which is not in the inventory"
         found += [
             Finding("SENTINEL_UNKNOWN_REPLICA", f"the Sentinel lists the replica {endpoint} for {suffix}")
