@@ -2,9 +2,11 @@
 
 import citus_specs
 import local_role
+import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import STANDBY_LIMITS
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import patroni_config, spec
 
 GROUPS = {"c1": 0, "c2": 0, "w1": 1, "w2": 1}
@@ -13,7 +15,7 @@ ETCD = {"e1": {}, "e2": {"ansible_host": "2001:db8::2"}, "e3": {"etcd_client_por
 PRIMARIES = ("c2", "w2")
 
 
-def resolve(host, configured=None, absent=(), unmanaged=(), **play):
+def resolve(host, configured=None, absent=(), unmanaged=(), reports=None, **play):
     nodes = [
         citus_specs.build_member(name, group == 0, group, "absent" if name in absent else "present", f"{name}.net")
         for name, group in GROUPS.items()
@@ -34,7 +36,7 @@ def resolve(host, configured=None, absent=(), unmanaged=(), **play):
         registers[name] = {
             "__citus_check": check,
             "__citus_validated": check,
-            "__citus_observed": citus_specs.dump_observation({"member": member}),
+            "__citus_observed": citus_specs.dump_observation({"member": member, **(reports or {}).get(name, {})}),
             "__citus_configured": (configured or {}).get(name, {}),
         }
     return local_role.resolve_host_variables("citus", host, hosts, groups, registers, **{**usual, **play})
@@ -136,3 +138,17 @@ def test_shards_do_not_move_before_a_new_standby_has_started():
 def test_removing_a_standby_does_not_move_shards_off_its_worker_group():
     [worker] = citus_specs.derive("final_topology", resolve("c2", absent=("w1",)))["nodes"]
     assert (worker["host"], worker["group"], worker["state"]) == ("w2", 1, "present")
+
+
+@pytest.mark.parametrize(
+    ("state", "expected"),
+    [
+        ({}, True),
+        ({"absent": ["w1"]}, False),
+        ({"unmanaged": ["w1"]}, False),
+        ({"reports": {"w1": {"differs": True}}}, False),
+        ({"reports": {"w1": {"health": [Finding("CITUS_PATRONI_PAUSED", "details")]}}}, False),
+    ],
+)
+def test_cluster_is_settled_only_if_all_nodes_stay_healthy_and_unchanged_under_patroni(state, expected):
+    assert citus_specs.derive("changes", resolve("c1", **state))["is_settled"] is expected

@@ -46,6 +46,7 @@ def run_action(results, check=False, play_check=False, source=None):
     task.get_play.return_value.check_mode = play_check
     action = observe.ActionModule(task, *[mock.Mock()] * 4)
     variables = {"inventory_hostname": "cache1", "ansible_play_batch": ["cache1"], "ansible_check_mode": check}
+    variables |= {"ansible_play_hosts": ["cache1"], "ansible_play_hosts_all": ["cache1"]}
     with (
         mock.patch.object(observe.redis, "build_options", return_value={"instance": {"source": source}}),
         mock.patch.object(action, "_execute_module", side_effect=results) as execute,

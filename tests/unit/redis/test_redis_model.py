@@ -304,3 +304,22 @@ def test_servers_require_logrotate(model):
 def test_switchover_runs_and_checks_the_health_on_a_host_within_the_limit(more):
     play = {"ansible_play_hosts": ["b"], "ansible_play_hosts_all": ["b"], "cistern_target": "b", **more}
     assert SPECS["switchover"](resolve_checked(replicated("abc"), "b", **play)).host == "b"
+
+
+@pytest.mark.parametrize(
+    ("declared", "planned", "expected"),
+    [("off", "linked", True), ("off", "both", True), ("off", "off", False), ("required", "both", False)],
+)
+def test_preparation_inspects_the_certificate_only_while_tls_is_being_disabled(declared, planned, expected):
+    hosts = {"a": {"redis_deployment": "cache", "redis_tls": declared}}
+    check = redis_specs.check(resolve_checked(hosts).inventory)
+    plan = {
+        **check,
+        "deployments": {"cache": {**check["deployments"]["cache"], "tls": planned}},
+        "selected": {**check["selected"], "instances": ["a"]},
+    }
+    observed = {"facts": {}, "instance": {}, "needs_changes": {"packages": False}}
+    registers = {"a": {"__redis_check": check, "__redis_plan": plan, "__redis_observed": observed}}
+    preparation = SPECS["preparation"](resolve_checked(hosts, registers=registers))
+    assert preparation.inspects_certificate is expected
+    assert preparation.is_needed or not expected
