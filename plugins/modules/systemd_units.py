@@ -83,6 +83,11 @@ options:
       - The rest of that file, and the files that match O(remove_unlisted), stay as they are.
     type: dict
     default: {}
+  proxy_trial:
+    description:
+      - A proxy whose new configuration must reach the servers as well as the running one, before O(files) are written.
+      - Check mode skips this test, because the servers have not changed.
+    type: dict
   requires_packages:
     description: Whether to do nothing until all O(packages) are installed.
     type: bool
@@ -114,10 +119,17 @@ versions_unknown_reason:
 OPTIONS = UnitsSpec
 
 
+def run_trial(spec: UnitsSpec) -> None:
+    if spec.proxy_trial:
+        from ..module_utils.doctor import proxy_trial  # Loading the Redis code would slow down every other call.
+
+        proxy_trial.refuse_regressions(spec.proxy_trial, spec.files)
+
+
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        module.exit_json(converge(module.options, module.check_mode, module.begin_changes))
+        module.exit_json(converge(module.options, module.check_mode, module.begin_changes, run_trial))
     except Refused as error:
         module.fail_json(Finding.from_error("FILE_VALIDATION_FAILED", error).about("Nothing was replaced"))
     except RuntimeError as error:

@@ -6,8 +6,8 @@ from dataclasses import dataclass, field
 
 from ..citus import proxy as citus
 from ..host.findings import Finding
+from ..host.haproxy import ProxiedDeployment
 from ..redis import proxy as redis
-from ..redis.proxy import ProxiedDeployment
 
 
 @dataclass(frozen=True)

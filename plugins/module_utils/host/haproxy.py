@@ -24,6 +24,15 @@ class Server:
     last_check: str = ""
 
 
+@dataclass(frozen=True)
+class ProxiedDeployment:
+    name: str
+    # The names of its instances in HAProxy.
+    servers: list[str]
+    has_read_listener: bool = False
+    has_external_primary: bool = False
+
+
 def format_unit_name(service: str) -> str:
     """`service` is redis or citus, here and below."""
     return f"cistern-{service}-proxy.service"
@@ -43,11 +52,11 @@ def describe_undeclared(service: str, cause: str) -> Finding:
     )
 
 
-def query_servers(service: str) -> list[Server]:
+def query_servers(service: str, socket_path: str = "") -> list[Server]:
     """Raises ERRORS. The columns are those of "CSV format" in HAProxy's management guide."""
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(TIMEOUT_SECONDS)
-        connection.connect(format_socket_path(service))
+        connection.connect(socket_path or format_socket_path(service))
         connection.sendall(b"show stat -1 4 -1\n")
         text = connection.makefile(encoding="utf-8", errors="replace").read(MAX_REPLY_BYTES)
     return [

@@ -7,11 +7,10 @@ import hashlib
 import re
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
-from dataclasses import dataclass
 
 from ..host import haproxy
 from ..host.findings import Finding
-from ..host.haproxy import Server
+from ..host.haproxy import ProxiedDeployment, Server
 from . import acl
 
 UNIT = haproxy.format_unit_name("redis")
@@ -24,15 +23,6 @@ DRAIN_PREFIX = "cistern:switchover:"
 DRAIN_PERIOD_SECONDS = 30
 # The time until every proxy has closed its connections: the check interval and the retries in haproxy.cfg.
 DRAIN_SECONDS = 0.8
-
-
-@dataclass(frozen=True)
-class ProxiedDeployment:
-    name: str
-    # The names of its instances in HAProxy.
-    servers: list[str]
-    has_read_listener: bool = False
-    has_external_primary: bool = False
 
 
 def keep_previous_passwords(

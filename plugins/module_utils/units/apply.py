@@ -29,8 +29,16 @@ class UnitsResult:
     versions_unknown_reason: str = ""
 
 
-def converge(spec: UnitsSpec, check_mode: bool, begin_changes: Callable[[], None]) -> UnitsResult:
-    """Bring the units to the desired state. Raises Refused before any change, or RuntimeError after one."""
+def converge(
+    spec: UnitsSpec,
+    check_mode: bool,
+    begin_changes: Callable[[], None],
+    run_trial: Callable[[UnitsSpec], None] = lambda _spec: None,
+) -> UnitsResult:
+    """Bring the units to the desired state. Raises Refused before any change, or RuntimeError after one.
+
+    `run_trial` may refuse the new files. It is called only if there are changes, and not in check mode.
+    """
     missing = packages.find_missing_packages(spec.packages)
     result = UnitsResult(
         refused=[*map(str, observe.find_claim_conflicts(spec))],
@@ -44,20 +52,26 @@ def converge(spec: UnitsSpec, check_mode: bool, begin_changes: Callable[[], None
     merged = keep_other_sections(spec)
     state = observe.observe_units(merged)
     if check_mode or not plan_unit_changes(merged, state):
-        return _apply(merged, state, result, check_mode, begin_changes)
+        return _apply(merged, state, result, check_mode, begin_changes, run_trial)
     with lock.hold_machine_lock("units"):
         merged = keep_other_sections(spec)
-        return _apply(merged, observe.observe_units(merged), result, check_mode, begin_changes)
+        return _apply(merged, observe.observe_units(merged), result, check_mode, begin_changes, run_trial)
 
 
 def _apply(
-    spec: UnitsSpec, state: observe.UnitsState, result: UnitsResult, check_mode: bool, begin_changes: Callable[[], None]
+    spec: UnitsSpec,
+    state: observe.UnitsState,
+    result: UnitsResult,
+    check_mode: bool,
+    begin_changes: Callable[[], None],
+    run_trial: Callable[[UnitsSpec], None] = lambda _spec: None,
 ) -> UnitsResult:
     steps = plan_unit_changes(spec, state)
     safety.refuse_unconfirmed_risks(steps, spec, state)
     health = observe.find_failed_units(spec)
     validate.validate_files_before_install(validate.select_validation_commands(spec, steps), spec.files, check_mode)
     if steps and not check_mode:
+        run_trial(spec)
         require_active_run()
         begin_changes()
         apply_steps(steps, spec, (OSError, RuntimeError, KeyError))

@@ -8,6 +8,7 @@ from typing import Annotated
 
 from ..host.claims.spec import Claims
 from ..host.files import File
+from ..host.haproxy import ProxiedDeployment
 from ..host.records import OPAQUE, FilePath
 
 # Time limit for helper commands, such as validators.
@@ -36,6 +37,17 @@ class Check:
 
 
 @dataclass(frozen=True)
+class ProxyTrial:
+    """A test of the new haproxy.cfg at the path `config`, run as `user`. `service` is redis or citus."""
+
+    service: str
+    config: str
+    user: str
+    deployments: list[ProxiedDeployment] = field(default_factory=list)
+    timeout_seconds: int = 20
+
+
+@dataclass(frozen=True)
 class Removal:
     """Units to stop, and globs to delete in order. The units are Cistern's only while the last path exists."""
 
@@ -61,6 +73,7 @@ class UnitsSpec:
     claims: Annotated[Claims, OPAQUE] | None = None
     removals: list[Removal] = field(default_factory=list)
     only_sections: dict[str, list[str]] = field(default_factory=dict)
+    proxy_trial: Annotated[ProxyTrial, OPAQUE] | None = None
 
 
 @dataclass(frozen=True)

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import re
 import shutil
 import subprocess
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from ..host import fs
 from ..host.errors import Refused
@@ -55,11 +56,18 @@ def validate_files_before_install(checks: Iterable[Check], wanted: Sequence[File
     for check in checks:
         if may_be_missing and not shutil.which(check.command[0]):
             continue
-        with fs.temporary_directory("cistern-candidate-") as root:
-            for file in wanted:
-                if file.path.startswith(tuple(check.files)) and not file.absent:
-                    _write_temporary_copy(root + file.path, file.text)
+        with stage_files(wanted, check.files) as root:
             _run_validation_command([word.replace(ROOT, root) for word in check.command], root)
+
+
+@contextlib.contextmanager
+def stage_files(wanted: Sequence[File], prefixes: Sequence[str]) -> Iterator[str]:
+    """Yield a private root directory with copies of the files whose paths start with one of `prefixes`."""
+    with fs.temporary_directory("cistern-candidate-") as root:
+        for file in wanted:
+            if file.path.startswith(tuple(prefixes)) and not file.absent:
+                _write_temporary_copy(root + file.path, file.text)
+        yield root
 
 
 def list_failures(checks: Iterable[Check], wanted: Sequence[File]) -> list[str]:

@@ -16,7 +16,7 @@ from ...module_utils.host import haproxy
 from ...module_utils.host.claims.spec import Claims, PortClaim
 from ...module_utils.host.endpoint import normalize_ip
 from ...module_utils.host.findings import Finding
-from ...module_utils.units.spec import Check, Unit, UnitsSpec
+from ...module_utils.units.spec import Check, ProxyTrial, Unit, UnitsSpec
 from ..common import role_files
 from ..common.certificates import Authority, read_signing_ca, read_trusted_cas
 from ..common.rendering import FileTemplate
@@ -164,6 +164,15 @@ class Proxy(Client):
             only_sections=self.only_sections,
             # Check mode creates no CA and issues no client certificate, without which the check would fail.
             checks=[] if self["ansible_check_mode"] and self.list_authorities() else [check],
+            proxy_trial=self.describe_trial(),
+        )
+
+    def describe_trial(self) -> ProxyTrial:
+        return ProxyTrial(
+            service=self.SERVICE,
+            config=f"{self.directory}/haproxy.cfg",
+            user=USER,
+            deployments=self.describe_health_check().deployments,
         )
 
     def describe_installed_files(self) -> UnitsSpec:

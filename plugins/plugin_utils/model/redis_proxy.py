@@ -9,7 +9,8 @@ from functools import cached_property
 
 from ...module_utils.doctor.proxies import ProxySpec
 from ...module_utils.host.endpoint import Endpoint, is_host_name
-from ...module_utils.redis.proxy import DRAIN_PERIOD_SECONDS, DRAIN_PREFIX, ProxiedDeployment, derive_drain_key
+from ...module_utils.host.haproxy import ProxiedDeployment
+from ...module_utils.redis.proxy import DRAIN_PERIOD_SECONDS, DRAIN_PREFIX, derive_drain_key
 from ...module_utils.redis.proxy import USER as REDIS_USER
 from ...module_utils.redis.topology import Node
 from ..common import external_certificates

@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.systemd import U
 from ansible_collections.cistern.core.plugins.module_utils.units import apply, validate
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes
-from ansible_collections.cistern.core.plugins.module_utils.units.spec import Check, Unit, UnitsSpec
+from ansible_collections.cistern.core.plugins.module_utils.units.spec import Check, ProxyTrial, Unit, UnitsSpec
 from ansible_collections.cistern.core.plugins.module_utils.units.steps import RestartUnit, StartUnit, StopUnit
 from messages import Message, raises
 
@@ -126,3 +126,23 @@ def test_stopped_unit_is_not_left_in_the_failed_state(monkeypatch):
     monkeypatch.setattr(systemd, "_call_systemctl", lambda *words, **_options: calls.append(words) or SUCCESS)
     StopUnit("a.service").apply(None)
     assert calls[-1] == ("reset-failed", "a.service")
+
+
+@pytest.mark.parametrize(
+    ("planned", "check_mode", "expected"),
+    [([WriteFile(WANTED[0])], False, ["trial", "apply"]), ([WriteFile(WANTED[0])], True, []), ([], False, [])],
+)
+def test_proxy_trial_precedes_only_real_changes(monkeypatch, planned, check_mode, expected):
+    calls = []
+    monkeypatch.setattr(apply, "plan_unit_changes", lambda *_args: [] if calls else planned)
+    monkeypatch.setattr(apply, "apply_steps", lambda *_args: calls.append("apply"))
+    spec = UnitsSpec([], proxy_trial=ProxyTrial("redis", WANTED[0].path, "nobody"))
+    apply._apply(
+        spec,
+        UnitsState({WANTED[0].path: None}, [], {}),
+        apply.UnitsResult(),
+        check_mode,
+        lambda: None,
+        lambda _spec: calls.append("trial"),
+    )
+    assert calls == expected
