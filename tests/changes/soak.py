@@ -67,10 +67,13 @@ def press_ctrl_c(task: int, stack: Stack) -> None:
     """Interrupt a routine run at a task, and wait until the hosts have finished the steps that they had begun."""
     process = stack.start()
     tasks = (line for line in map(stack.log, process.stdout) if line.startswith("TASK ["))
-    if line := next(itertools.islice(tasks, task - 1, None), ""):
+    # Python discards a KeyboardInterrupt that arrives while Ansible forks a worker. The next task then starts.
+    for line in itertools.islice(tasks, task - 1, None):
         print("    Ctrl-C at", line.strip("* \n"), flush=True)
-        faults.press_ctrl_c(process)
-    process.communicate(timeout=SETTLE_SECONDS)
+        with contextlib.suppress(ProcessLookupError):
+            faults.press_ctrl_c(process)
+    code = process.wait(SETTLE_SECONDS)
+    print(f"    interrupted run: exit {code}" if code else "    the run ended before Ctrl-C stopped it", flush=True)
 
     def find_busy_machines() -> list[str]:
         return [each.name for each in stack.list_used_machines() if each.run(UNFINISHED)]
