@@ -64,6 +64,7 @@
 
         - name: Compare the Redis variables with the current state of the hosts
           cistern.core.redis_check: {machines: true, observed: __observed}
+          register: __site_redis_plan
           run_once: true
           when: __site_has.redis
 

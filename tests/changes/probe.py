@@ -87,6 +87,8 @@ def read_redis(path):
         try:
             info = client.info()
             add("redis", name, [f"{key} {value}" for key, value in client.config_get().items()] + client.acl_list())
+            if info["cluster_enabled"]:
+                add("redis", name, [f"cluster_size {client.execute_command('CLUSTER INFO')['cluster_size']}"])
         except redis.RedisError:
             continue
         starts[name] = info["run_id"]

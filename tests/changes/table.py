@@ -286,7 +286,8 @@ def list_cluster_cases() -> list[Case]:
         at("redis_zone", "{{ ansible_host }}"),
         at("redis_config", {"tcp-backlog": 256}, shows="redis: tcp-backlog 256", effect=RESTART),
         at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
-        at("redis_cluster_replicas", 0, alone=True),
+        # The soak test must not combine this with `redis_auto_rebalance: false`, which keeps the shards.
+        switch(CLUSTER, {"redis_cluster_replicas": 0, "redis_auto_rebalance": True}, shows=["cluster_size 6"]),
         at("redis_mode", DELETE),
         at("redis_port", 6402, effect=REFUSED),
         operate(CLUSTER, "redis_restart", RESTART),

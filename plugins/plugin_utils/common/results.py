@@ -21,6 +21,7 @@ class Register(str, enum.Enum):
 
     # The inspection at the start of site.yml, which covers all roles.
     OBSERVED = "__observed"
+    SITE_REDIS_PLAN = "__site_redis_plan"
     CERTIFICATES_SIGNED = "__certificates_signed"
 
     REDIS_CHECK = "__redis_check"

@@ -75,7 +75,10 @@ def select_hosts_needing_changes(variables: HostVariables) -> dict[str, list[str
     for number, hosts in enumerate(groups):
         for host in shared.keys() & hosts:
             shared[host].add(number)
-    changing = select_affected_hosts(shared, [host for host in tried if host not in needs or any(needs[host].values())])
+    # No single host can detect that the topology of a Redis Cluster differs from the inventory.
+    planned = {*(results.get(Register.SITE_REDIS_PLAN, CheckResult) or CheckResult()).selected.hosts}
+    differing = [host for host in tried if host in planned or host not in needs or any(needs[host].values())]
+    changing = select_affected_hosts(shared, differing)
     selected = {role: sorted({*changing} & {*hosts}) for role, hosts in managed.items()}
     selected["firewall"] = [
         host for host in changing if any(map(needs.get(host, {}).get, ("firewall", "firewall_left")))

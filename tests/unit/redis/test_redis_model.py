@@ -226,6 +226,13 @@ def test_site_playbook_runs_on_a_drifted_host_and_on_all_hosts_of_its_machine_an
     assert site.select_hosts_needing_changes(variables) == expected
 
 
+def test_site_playbook_applies_a_change_that_only_the_comparison_of_all_hosts_detects():
+    own = {"__observed": {"facts": {}, "needs_changes": {"instance": False}}}
+    registers = {host: own | {"__site_redis_plan": {"selected": {"hosts": ["d"]}}} for host in SITE}
+    variables = resolve_checked(SITE, registers=registers, groups={"redis": [*"abcd"], "citus": [*"xy"]})
+    assert site.select_hosts_needing_changes(variables) == {"redis": ["d"], "cache": ["d"]}
+
+
 def test_run_summary_shows_the_primary_and_replicas_after_a_switchover():
     facts = {"packages": {"redis-server": {"version": "5:7.0.15-1~deb12u1"}}}
     registers = {
