@@ -6,6 +6,7 @@ from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_cluster_node
 from messages import Message, extract_codes, raises
+from waiting import wait_for
 
 LIBRARY = "#!lua name=shop\nredis.register_function('price', function() return %d end)"
 FAST = {"cluster-node-timeout": 1000, "cluster-require-full-coverage": "no"}
@@ -88,6 +89,24 @@ def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
         assert sum(client.exists(f"key:{number}") for number in range(90)) == surviving
     assert emptied.call("FCALL", "price", 0) == 1
     assert not configure(nodes)["changed"]
+
+
+@pytest.mark.parametrize("appendonly", [True, False])
+def test_detached_replica_does_not_load_its_former_keys_after_a_crash(network, appendonly):
+    variables = {"redis_mode": "cluster", "redis_config": {"appendonly": appendonly}}
+    deployment = Deployment(network, 6, name="feed", **variables).converge()
+    nodes = deployment.instances
+    fill(nodes[0], 90)
+    wait_for(lambda: count_keys(nodes) == 180, 60)
+    replica = next(node for node in nodes if node.client().info("replication")["role"] == "slave")
+    replica.call("SAVE")
+    deployment.variables["redis_cluster_replicas"] = 0
+    deployment.configure_cluster(poll=600)
+    own = {*replica.call("KEYS", "*")}
+    replica.service.kill()
+    replica.service.start()
+    loaded = {*replica.call("KEYS", "*")}
+    assert loaded == own if appendonly else loaded <= own
 
 
 def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(network):

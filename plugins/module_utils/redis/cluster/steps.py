@@ -11,6 +11,7 @@ from ...host import wait
 from ...host.findings import Finding
 from ...host.interruption import has_run_ended
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
+from .. import runtime
 from ..connection import ERRORS, RedisError
 from . import atomic, failover, risks, tasks
 from .migrate import SlotMigrator
@@ -193,6 +194,11 @@ class DetachReplica(ClusterStep):
         # The reset flushes the data, which can take a long time.
         client = run.nodes.connect(endpoint, FULL_SYNC_TIMEOUT_SECONDS)
         client.execute_command("CLUSTER", "RESET", "SOFT")
+        # The data files keep the keys (clusterReset in src/cluster.c). After a restart, the node would load them, and
+        # mark their slots as importing (verifyClusterConfigWithData).
+        if client.info("persistence").get_int("aof_enabled", 0):
+            runtime.rewrite_aof(client)
+        runtime.save_snapshot(client)
         client.close()
         run.join_nodes(next(each for each in run.ids if each != endpoint), [endpoint])
 
