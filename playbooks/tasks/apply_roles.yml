@@ -23,13 +23,13 @@
 
 - name: Apply the Redis role
   ansible.builtin.include_role: {name: cistern.core.redis, rolespec_validate: false}
-  vars: {__site_is_unchanged: "{{ ansible_check_mode or 'firewall' not in __site_hosts }}"}
+  vars: {__site_is_unchanged: "{{ 'firewall' not in __site_hosts or ansible_check_mode }}"}
   when: inventory_hostname in __site_hosts.redis | default([])
   tags: [always]
 
 - name: Apply the Citus role
   ansible.builtin.include_role: {name: cistern.core.citus, rolespec_validate: false}
-  vars: {__site_is_unchanged: "{{ ansible_check_mode or ('firewall' not in __site_hosts and 'redis' not in __site_hosts) }}"}
+  vars: {__site_is_unchanged: "{{ ('firewall' not in __site_hosts and 'redis' not in __site_hosts) or ansible_check_mode }}"}
   when: inventory_hostname in __site_hosts.citus | default([])
   tags: [always]
 
