@@ -163,8 +163,9 @@ class Stack:
         return self.expand(groups)
 
     def get(self, variable: str):
-        """Return the current value of a variable, or else its default."""
-        return self.inventory.get(select_group(variable), {}).get("vars", {}).get(variable, get_entry(variable).default)
+        """Return the current value of a variable, or else its default, which may be the name of another variable."""
+        values, default = self.inventory.get(select_group(variable), {}).get("vars", {}), get_entry(variable).default
+        return values.get(variable, values.get(str(default), default))
 
     def edit(self, edits: Mapping[str, object]) -> None:
         self.edits = {key: value for key, value in {**self.edits, **edits}.items() if value != REVERT}
