@@ -101,7 +101,7 @@ argument_specs:
           - Password of the C(default) user. Replicas also use it to authenticate to the primary.
           - At least 16 characters, without line breaks. Keep it in Ansible Vault.
           - B(On change:) live. Clients of the C(default) user need the new password at once; C(cistern.core.redis_rotate) avoids that. Deleting it is
-            refused.
+            refused. A machine that is down during the change rejoins only after the next run.
         type: str
         required: true
       redis_data_dir:

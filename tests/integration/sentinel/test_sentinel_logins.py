@@ -206,6 +206,20 @@ def test_subscribers_do_not_receive_the_password_of_the_instances(cache, monkeyp
         assert cache.primary.password.encode() not in subscriber.makefile("rb").read()
 
 
+def test_reconnects_to_a_machine_that_missed_a_password_change(cache):
+    replica = cache.replicas[0]
+    late, watcher = sorted(cache.sentinels, key=lambda sentinel: sentinel.address != replica.address)[:2]
+    logins = {"default": replica.client(), "cistern-admin": late.client()}
+    for user, client in logins.items():
+        call(client, f"ACL SETUSER {user} off")
+        call(client, "CLIENT KILL TYPE normal")
+    for members in ("REPLICAS", "SENTINELS"):
+        wait_for(lambda members=members: "s_down" in str(watcher.call("SENTINEL", members, "cache")))
+    for user, client in logins.items():
+        call(client, f"ACL SETUSER {user} on")
+    assert not any(result.get("health") for result in cache.configure_sentinels("verify"))
+
+
 def test_anonymous_discovery_can_be_enabled_and_disabled(cache, monkeypatch):
     with monkeypatch.context() as patch:
         patch.setitem(cache.variables, "redis_sentinel_anonymous_discovery", True)

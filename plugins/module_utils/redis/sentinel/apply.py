@@ -136,12 +136,15 @@ def _verify(spec: SentinelSpec, check_mode: bool) -> SentinelResult:
     if spec.has_failed_member:
         # Deferred changes would fail the verification.
         return SentinelResult(health=detect_sentinel_drift(spec, check_mode).health or {})
-    connection_checks.verify_connections(
-        _list_connections_to_test(spec, observe.read_sentinel_state(spec, Link(), check_mode))
-    )
+    link = Link()
+    state = observe.read_sentinel_state(spec, link, check_mode)
+    connection_checks.verify_connections(_list_connections_to_test(spec, state))
     complete = [
         each.deployment for each in spec.deployments if {one.host for one in each.members} <= {*spec.hosts_in_play}
     ]
+    for each in spec.deployments:
+        if each.deployment in complete and not check_mode:
+            steps.reconnect_to_members(Sentinel(spec, state, link), each.name)
     for elapsed in wait.poll(QUORUM_TIMEOUT_SECONDS, 0.5):
         health = check_sentinel(spec, observe.read_sentinel_state(spec, Link(), check_mode))
         errors = [problem.about(name) for name in complete for problem in health.get(name, [])]

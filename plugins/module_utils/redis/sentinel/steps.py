@@ -512,6 +512,19 @@ class RemoveMonitor(MonitorStep):
         target.client.execute_command("SENTINEL", "REMOVE", self.name)
 
 
+def reconnect_to_members(target: Sentinel, name: str) -> None:
+    """Make the Sentinel log in again if it cannot reach a replica or a peer of the monitor `name`.
+
+    A Sentinel authenticates once per connection, and keeps a connection that returns NOAUTH, as a machine that missed a
+    password change does. Setting a password closes the connections in Redis 7.0 and later (src/sentinel.c).
+    """
+    state, unreachable = target.state, target.state.get_unreachable(name)
+    if unreachable.replicas and (password := state.monitors[name].get("auth-pass")):
+        _set_monitor_options(target, name, {"auth-pass": password})
+    if unreachable.sentinels and (password := state.options.get("sentinel-pass")):
+        target.client.execute_command("SENTINEL", "CONFIG", "SET", "sentinel-pass", password)
+
+
 def _set_monitor_options(target: Sentinel, name: str, options: Mapping[str, str]) -> None:
     """Run SENTINEL SET. If its event `+set` would contain auth-pass, first disconnect the subscribers.
 
