@@ -52,6 +52,7 @@ nav:
       - getting-started/quickstart.md
       - getting-started/quickstart-sentinel.md
       - getting-started/production-checklist.md
+      - getting-started/upgrade.md
   - How-to guides:
       - playbooks.md
       - Redis:
@@ -102,6 +103,8 @@ nav:
           - infrastructure/firewall.md
           - infrastructure/certificate-authority.md
           - infrastructure/reboot.md
+          - infrastructure/planned-outage.md
+          - infrastructure/os-upgrade.md
       - Integration:
           - integration/own-project.md
           - integration/environments.md
