@@ -37,6 +37,7 @@ def case(data, *peers, missing=(), **options):
 
 LARGER = replace(RESTARTED, keys=600)
 SUCCESSOR = primary(490, previous_id="x", fork_offset=150)
+UNELECTABLE = follower(NEWER, has_voters=False)
 CASES = {
     "current files": (case(NEWER, follower(RDB)), "START"),
     "newest of two replicas": (case(EMPTY, follower(RDB), follower(NEWER, "c")), "RECOVER c"),
@@ -77,6 +78,12 @@ CASES = {
     "restarted primary lacks many keys": (case(replace(AOF, keys=100), primary(3), is_replica=True), "BLOCK"),
     "restarted primary lacks a few keys": (case(replace(AOF, keys=99), primary(3), is_replica=True), "JOIN b"),
     "cluster failover expected": (case(RDB, follower(NEWER), is_cluster=True), "WAIT"),
+    "no majority of primaries": (case(RDB, UNELECTABLE, is_cluster=True), "RECOVER b"),
+    "no majority and no files": (case(EMPTY, UNELECTABLE, is_cluster=True), "RECOVER b"),
+    "no majority and current files": (case(NEWER, UNELECTABLE, is_cluster=True), "START"),
+    "possible partition": (case(RDB, UNELECTABLE, missing="c", is_cluster=True), "WAIT"),
+    "lasting partition": (case(RDB, UNELECTABLE, missing="c", is_cluster=True, is_overdue=True), "BLOCK"),
+    "election overdue": (case(RDB, follower(NEWER, is_election_overdue=True), is_cluster=True), "RECOVER b"),
     "cluster replica restarted": (case(RDB, follower(replace(NEWER, age=None)), is_cluster=True), "RECOVER b"),
     "current files with Sentinel": (case(NEWER, follower(RDB), has_sentinels=True), "START"),
     "unrelated primary with Sentinel": (case(RDB, primary(9), follower(RDB, "c"), has_sentinels=True), "JOIN"),

@@ -36,6 +36,9 @@ class Peer:
     is_upstream: bool = False
     # the endpoint of the primary to which its replication link is up, or ""
     linked_to: str = ""
+    # in a cluster: whether a majority of the primaries responds, and whether an election would have ended by now
+    has_voters: bool = True
+    is_election_overdue: bool = False
 
 
 @dataclass(frozen=True)
@@ -132,11 +135,26 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
     reason = (
         f"The replica {newest} has newer data ({followers[newest]}) than the files on this host ({situation.data})."
     )
+    [replica] = [peer for peer in situation.peers if peer.host == newest]
+    return _decide_whether_to_wait_for_failover(situation, replica, reason)
+
+
+def _decide_whether_to_wait_for_failover(situation: Situation, replica: Peer, reason: str) -> Decision:
+    """Decide how a replica's newer data is preserved. The local server never starts with its own files."""
+    if situation.request:
+        return Decision(Action.RECOVER, replica.host, reason)
+    if situation.missing and not replica.has_voters:
+        # This may be the minority side of a network partition.
+        reason += (
+            " It cannot be promoted: no majority of the primaries responds, and the unreachable "
+            f"{', '.join(situation.missing)} may have been promoted already."
+        )
+        return Decision(Action.BLOCK if situation.is_overdue else Action.WAIT, reason=reason)
     # A cluster replica that has not had a link since it started never requests a failover.
-    may_fail_over = situation.has_sentinels or (situation.is_cluster and followers[newest].age is not None)
-    if may_fail_over and not situation.is_overdue and not situation.request:
+    may_be_elected = replica.data.age is not None and replica.has_voters and not replica.is_election_overdue
+    if (situation.has_sentinels or (situation.is_cluster and may_be_elected)) and not situation.is_overdue:
         return Decision(Action.WAIT, reason=f"{reason} Waiting for a failover.")
-    return Decision(Action.RECOVER, newest, reason)
+    return Decision(Action.RECOVER, replica.host, reason)
 
 
 def _decide_start_as_primary(situation: Situation, followers: Mapping[str, DataSet]) -> Decision:

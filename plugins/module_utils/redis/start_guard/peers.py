@@ -8,7 +8,7 @@ import socket
 import time
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import IO
 
 from ...host import fs
@@ -23,17 +23,24 @@ from .decision import Peer
 QUERY_TIMEOUT_SECONDS = 3
 # A server sends a newline every second while it prepares the snapshot.
 TRANSFER_TIMEOUT_SECONDS = 60
+# In units of cluster-node-timeout: up to two to detect the failure, and two for the vote. A replica that has not won by
+# then may never ask again (cluster-replica-validity-factor, cluster-replica-no-failover).
+ELECTION_TIMEOUTS = 4
+DEFAULT_NODE_TIMEOUT_MS = 15000
 ERRORS = (OSError, RedisError, ErrorReply)
 
 
 @dataclass(frozen=True)
 class _Reply:
-    """The reply of another instance. `save` and `node` are unknown while it is loading its data."""
+    """The reply of another instance. Only `info` is known while it is loading its data."""
 
     info: Info
     save: str | None = None
     # Its own line in CLUSTER NODES.
     node: NodeEntry | None = None
+    node_id: str = ""
+    # The IDs of the nodes that it lists with slots. Only these vote in a failover.
+    voters: frozenset[str] = frozenset()
 
 
 class Peers:
@@ -65,7 +72,8 @@ class Peers:
         hosts = [host for host in self.members if host != self.host]
         with ThreadPoolExecutor(max_workers=16) as pool:
             replies = dict(zip(hosts, pool.map(self._query_instance, hosts)))
-        peers = [peer for host, reply in replies.items() if reply and (peer := self._build_peer(host, reply))]
+        running = {reply.node_id for reply in replies.values() if reply}
+        peers = [peer for host, reply in replies.items() if reply and (peer := self._build_peer(host, reply, running))]
         missing = [host for host in hosts if not replies[host]]
         if self.is_cluster:
             replicas = [node.endpoint for node in self.nodes.values() if node.primary_id == self.node_id]
@@ -78,18 +86,21 @@ class Peers:
             address, port = endpoint.split()
             client = Client(address, port, password=password, seconds=seconds, connect_seconds=seconds)
             with contextlib.suppress(*ERRORS), contextlib.closing(client):
-                info, save, node = client.info(), None, None
-                if not info.is_loading:
-                    save = parse_pairs(client.execute_command("CONFIG", "GET", "save")).get("save")
+                reply = _Reply(client.info())
+                if not reply.info.is_loading:
+                    reply = replace(
+                        reply, save=parse_pairs(client.execute_command("CONFIG", "GET", "save")).get("save")
+                    )
                     if self.is_cluster:
                         table = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
-                        node = table.entries[table.own_id]
+                        voters = frozenset(name for name, node in table.entries.items() if node.slots)
+                        reply = replace(reply, node=table.entries[table.own_id], node_id=table.own_id, voters=voters)
                 self.reached[host] = endpoint
-                return _Reply(info, save, node)
+                return reply
         return None
 
-    def _build_peer(self, host: str, reply: _Reply) -> Peer | None:
-        """Return the state of another instance, or None if it belongs to another shard."""
+    def _build_peer(self, host: str, reply: _Reply, running: set[str]) -> Peer | None:
+        """Return the state of another instance, or None if it belongs to another shard. `running` has node IDs."""
         state = topology.parse_node_state(reply.info)
         data, is_primary, is_loading = data_sets.build_from_server_state(state), state.is_primary, state.is_loading
         if not is_primary and reply.save == "" and not reply.info.is_set("aof_enabled"):
@@ -110,7 +121,17 @@ class Peers:
             is_primary = self.is_replica or bool(reply.node.slots)
             # With an equal epoch, the local server could win its slots back.
             is_loading |= is_primary and not self.is_replica and reply.node.epoch == self.myself.epoch
-        return Peer(host, data, is_primary, is_loading, is_follower, is_upstream=is_primary)
+        node_timeout_ms = int(self.settings.get("cluster-node-timeout", DEFAULT_NODE_TIMEOUT_MS))
+        return Peer(
+            host,
+            data,
+            is_primary,
+            is_loading,
+            is_follower,
+            is_upstream=is_primary,
+            has_voters=2 * len(reply.voters & running) > len(reply.voters),
+            is_election_overdue=1000 * (data.age or 0) > ELECTION_TIMEOUTS * node_timeout_ms,
+        )
 
     def _has_endpoint(self, host: str, endpoint: str) -> bool:
         return bool(endpoint) and any(
