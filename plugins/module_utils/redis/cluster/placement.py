@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import collections
 import typing
 from collections.abc import Iterable, Mapping, Sequence
 
@@ -37,6 +38,34 @@ def select_primaries(nodes: Sequence[Member], wanted: int, present: Sequence[str
             )
         )
     return [each.endpoint for each in chosen]
+
+
+def find_crowded_machine(machines: Sequence[str]) -> str | None:
+    """Return a machine with several primaries that are at least half of all. `machines` has one item per primary."""
+    counts = collections.Counter(machines)
+    return next((machine for machine, count in counts.items() if count > 1 and 2 * count >= len(machines)), None)
+
+
+def find_failover_chain(
+    crowded: str, machines: Mapping[str, str], primaries: Sequence[str], possible: Sequence[tuple[str, str]]
+) -> list[tuple[str, str]]:
+    """Return the fewest failovers that shift one primary from `crowded` to a machine with at least two fewer, or [].
+
+    `machines` is {node: machine}. `possible` and the result have (replica, primary) pairs. A machine in the middle of
+    the chain gives up a primary before it receives one.
+    """
+    counts = collections.Counter(machines[name] for name in primaries)
+    chains: dict[str, list[tuple[str, str]]] = {crowded: []}
+    queue = collections.deque([crowded])
+    while queue:
+        machine = queue.popleft()
+        if counts[machine] + 1 < counts[crowded]:
+            return chains[machine]
+        for replica, primary in sorted(possible, key=lambda pair: counts[machines[pair[0]]]):
+            if machines[primary] == machine and machines[replica] not in chains:
+                chains[machines[replica]] = [(replica, primary), *chains[machine]]
+                queue.append(machines[replica])
+    return []
 
 
 def _count_nodes_in_same_failure_domain(node: Member, others: Iterable[Member], domain: Domain) -> int:

@@ -269,22 +269,21 @@ def _plan_failovers_to_spread_primaries(
     machines = {now.ids[each.endpoint]: each.machine for each in nodes}
     linked = {view.id for view in state.reachable.values() if view.link_up}
     primaries = [name for name in chosen if name in machines]
+    are_all_linked = machines.keys() <= {*linked, *primaries}
     found: list[ClusterStep] = []
-    while True:
-        counts = collections.Counter(machines[name] for name in primaries)
-        machine, most = max(counts.items(), key=lambda each: each[1], default=("", 0))
-        if 2 * most < len(primaries) or most < 2:
-            return found
-        pairs = [
+    while crowded := placement.find_crowded_machine([machines[name] for name in primaries]):
+        possible = [
             (successor, name)
             for name in primaries
-            if machines[name] == machine
             for successor in now.list_replicas(name)
-            if successor in linked and successor in machines and counts[machines[successor]] + 1 < most
+            if successor in linked and successor in machines
         ]
-        if not pairs:
-            return found
-        successor, name = min(pairs, key=lambda pair: counts[machines[pair[0]]])
-        found.append(FailOver(now.refer_to(successor), now.refer_to(name)))
-        now.simulate_failover(successor, name)
-        primaries[primaries.index(name)] = successor
+        chain = placement.find_failover_chain(crowded, machines, primaries, possible)
+        # A replica that is down or still synchronizing may soon allow a single failover instead.
+        if not chain or (len(chain) > 1 and not are_all_linked):
+            break
+        for successor, name in chain:
+            found.append(FailOver(now.refer_to(successor), now.refer_to(name)))
+            now.simulate_failover(successor, name)
+            primaries[primaries.index(name)] = successor
+    return found

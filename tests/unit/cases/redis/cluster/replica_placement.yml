@@ -69,3 +69,19 @@ turns_primary_without_slots_into_replica:
     r4: {of: null}
   steps:
     - [CLUSTER_REPLICATE, [r4, r1]]
+
+spreads_primaries_through_a_chain_of_failovers:
+  # m1 has two of four primaries. Their replicas are on machines that have a primary, and only m4 has none.
+  want: {nodes: [r1, r2, r3, r4, r5, r6, r7, r8]}
+  servers:
+    r1: {machine: m1, slots: [0-4095]}
+    r2: {machine: m1, slots: [4096-8191]}
+    r3: {machine: m2, slots: [8192-12287]}
+    r7: {machine: m3, slots: [12288-16383], epoch: 7}
+    r4: {machine: m2}
+    r5: {machine: m3}
+    r6: {machine: m4}
+    r8: {machine: m4, of: r7}
+  steps:
+    - [CLUSTER_FAILOVER, [r3, r6]]
+    - [CLUSTER_FAILOVER, [r1, r4]]
