@@ -123,7 +123,10 @@ def _validate_listeners(proxy: Proxy, spec: Spec) -> Iterator[Finding]:
             yield Finding("REDIS_PROXY_DEPLOYMENT_UNKNOWN", problem, remedy)
         elif not deployment.mode.replicated:
             problem = f"redis_mode of {name} is {deployment.mode.name}, but the proxy needs sentinel or replication"
-            remedy = "If you changed or deleted redis_mode, restore it. Otherwise connect to that deployment directly"
+            remedy = (
+                "If you changed or deleted redis_mode, set it back to sentinel or replication, whichever is running. "
+                "Otherwise connect to that deployment directly"
+            )
             yield Finding("REDIS_PROXY_MODE_UNSUPPORTED", problem, remedy)
         elif names.count(name) > 1:
             yield Finding("REDIS_PROXY_DEPLOYMENT_REPEATED", f"{name} has more than one entry", "Keep only one")

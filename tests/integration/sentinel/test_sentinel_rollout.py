@@ -26,7 +26,7 @@ def test_refuses_a_second_sentinel_master_name_for_the_same_servers(cache, monke
     monkeypatch.setitem(cache.variables, "redis_sentinel_master_name", "")
     monkeypatch.setitem(cache.variables, "cistern_confirm", "cache")
     for run in (cache.validate, cache.sentinels[0].configure):
-        with raises(ModuleFailed, "SENTINEL_MONITOR_NAME_CONFLICT", MONITOR, "redis_sentinel_master_name"):
+        with raises(ModuleFailed, "SENTINEL_MONITOR_NAME_CONFLICT", MONITOR, "cache", "redis_sentinel_master_name"):
             run()
     assert list(read_monitors(cache.sentinels[0].client())) == [MONITOR]
 

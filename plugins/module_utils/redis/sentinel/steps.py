@@ -474,8 +474,8 @@ class AddMonitor(MonitorStep):
             if servers.intersection(state.expected[self.name].replicas):
                 yield Risk(
                     "SENTINEL_MONITOR_NAME_CONFLICT",
-                    f"Sentinel already monitors the servers of {self.name} under the master name {name}. Monitoring "
-                    "them under a second name would cause conflicting failovers.",
+                    f"Sentinel already monitors these servers under the master name {name}, but the inventory gives "
+                    f"them the master name {self.name}. A second name would cause conflicting failovers.",
                     f"Set redis_sentinel_master_name: {quote_yaml(name)}. If no client uses that name, you can instead "
                     f"run `SENTINEL REMOVE {shlex.quote(name)}` on every Sentinel.",
                 )
