@@ -16,6 +16,7 @@ from ...module_utils.units.drift import Drift, HostObservation
 from ..citus.observation import Observation
 from ..common.hostvars import HostVariables
 from ..common.results import Register
+from ..redis import clusters
 from ..verify import runner
 from ..verify.target import Component, Login, Server, Target
 from . import proxy, site
@@ -75,6 +76,7 @@ class Verification(Model):
             if (model := RedisInstance(self.variables)).has_instance:
                 instance = _describe_instance(model)
                 units.append(model.unit)
+                components += self._compare_cluster_topology(model)
             if (monitor := Sentinel(self.variables)).has_sentinel:
                 sentinel = _describe_sentinel(monitor)
                 units.append(monitor.spec.unit)
@@ -115,6 +117,13 @@ class Verification(Model):
             yield self._build_component(
                 "sentinel", needs["sentinel"], [*own.errors, *own.differences], own.notes, health
             )
+
+    def _compare_cluster_topology(self, model: RedisInstance) -> Iterator[Component]:
+        """The first node reports for the whole cluster."""
+        if model.mode.has_slots and self.host == model.deployment.nodes[0].host:
+            hosts = model.deployment.instance_hosts
+            observed = {host: self.results.get(Register.OBSERVED, RedisObservation, host) for host in hosts}
+            yield Component("redis_cluster", format_all(clusters.list_topology_drift(model.deployment, observed)))
 
     def _compare_node(self) -> Iterator[Component]:
         observed = self.results.require(Register.OBSERVED, Observation)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding
-from ...module_utils.redis.cluster import slots
+from ...module_utils.redis.cluster import placement, slots
 from ...module_utils.redis.cluster.observe import (
     predict_state_after_configuring_nodes,
     use_inventory_endpoints_in_cluster_state,
@@ -53,6 +53,24 @@ def compare_clusters_with_inventory(deployments: Deployments, observed: Observed
     return ClusterComparison(changing, findings)
 
 
+def list_topology_drift(deployment: Deployment, observed: Observed) -> list[str]:
+    """Return the steps that would make a cluster match the inventory, or their refusal; [] if a node was not observed.
+
+    Failovers are omitted, because the inventory does not declare which nodes are primaries.
+    """
+    from ...module_utils.redis.cluster.plan import plan_cluster_changes
+    from ...module_utils.redis.cluster.steps import FailOver
+
+    spec = build_cluster_spec(deployment)
+    state = ClusterState({node.endpoint: _get_view(node.host, spec, observed) for node in spec.nodes})
+    if len(state.reachable) < len(spec.nodes):
+        return []
+    try:
+        return [str(step) for step in plan_cluster_changes(spec, state) if not isinstance(step, FailOver)]
+    except Refused as error:
+        return [*map(str, error.args)]
+
+
 def _get_view(host: str, spec: ClusterSpec, observed: Observed) -> NodeView:
     report = get_instance_report(observed, host)
     if not report or not report.node:
@@ -84,11 +102,28 @@ def _find_warnings(spec: ClusterSpec, state: ClusterState) -> Iterator[Finding]:
     from ...module_utils.redis.cluster.topology import find_nodes_not_in_inventory
 
     yield from map(_describe_unknown_node, find_nodes_not_in_inventory(spec, state))
+    yield from _check_primary_placement(spec, state)
     if libraries := functions.find_inconsistent_libraries(state):
         yield Finding(
             "CLUSTER_FUNCTIONS_DIFFER",
             f"the function libraries {', '.join(libraries)} are missing or different on some primaries",
             "Load them on all primaries with FUNCTION LOAD REPLACE",
+        )
+
+
+def _check_primary_placement(spec: ClusterSpec, state: ClusterState) -> Iterator[Finding]:
+    owners = set(filter(None, state.compute_slot_owners()))
+    primaries = [node for node in spec.nodes if state.nodes[node.endpoint].id in owners]
+    crowded = placement.find_crowded_machine([node.machine for node in primaries])
+    hosts = [node.host for node in primaries if node.machine == crowded]
+    # Stopped and unknown primaries count towards the total.
+    if hosts and 2 * len(hosts) >= len(owners):
+        yield Finding(
+            "CLUSTER_MACHINE_MAJORITY",
+            f"the machine of {', '.join(hosts)} has {len(hosts)} of {len(owners)} primaries. If it fails, all shards "
+            "are down until it returns",
+            "cistern.core.redis spreads the primaries once their replicas are connected. If the next run repeats this "
+            "warning, see docs/alerts/RedisClusterPrimariesConcentrated.md",
         )
 
 

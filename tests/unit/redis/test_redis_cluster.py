@@ -36,7 +36,10 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.steps i
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.topology import find_nodes_not_in_inventory
 from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.results import InstanceReport
-from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import compare_clusters_with_inventory
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import (
+    compare_clusters_with_inventory,
+    list_topology_drift,
+)
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import Deployment
 from case_files import Cases
 from simulated_cluster import Server, SimulatedCluster
@@ -241,8 +244,8 @@ def test_replicas_that_become_primaries_receive_the_function_libraries():
     assert sorted(targets) == [endpoint_of(host) for host in ("r4", "r5", "r6")]
 
 
-def validate(want, have, stopped, confirm=()):
-    """Return the controller's errors. `stopped` has the observations of stopped nodes by host."""
+def observe(want, have, stopped, confirm=()):
+    """Return the controller's deployment and observations. `stopped` has the observations of stopped nodes by host."""
     views = {node.host: have.nodes[node.endpoint] for node in want.nodes}
     views |= {host: NodeView(reachable=False, error="stopped", **fields) for host, fields in stopped.items()}
     observed = {
@@ -250,8 +253,38 @@ def validate(want, have, stopped, confirm=()):
         for host, view in views.items()
     }
     feed = Deployment(
-        "feed", "cluster", want.nodes, replicas=1, initial_primary="r1", cluster_nodes=want.nodes, rebalance=True
+        "feed",
+        "cluster",
+        want.nodes,
+        replicas=want.replicas,
+        initial_primary="r1",
+        cluster_nodes=want.nodes,
+        rebalance=True,
     )
+    return feed, observed
+
+
+@pytest.mark.parametrize(
+    ("case", "stopped", "warnings", "has_drift"),
+    [
+        ({}, [], [], False),
+        ({}, ["r1"], [], False),
+        ({"want": {"replicas": 0}}, [], [], True),
+        (CASES.read("spreads_primaries_again_after_failover"), [], ["CLUSTER_MACHINE_MAJORITY"], False),
+        (CASES.read("spreads_primaries_again_after_failover"), ["r1"], ["CLUSTER_MACHINE_MAJORITY"], False),
+    ],
+)
+def test_controller_reports_crowded_machines_and_topology_drift(case, stopped, warnings, has_drift):
+    want, cluster = build_state(case)
+    feed, observed = observe(want, cluster.observe(want), dict.fromkeys(stopped, {"is_member": True}))
+    findings = compare_clusters_with_inventory({"feed": feed}, observed).findings
+    assert [each.code for each in findings if not each.is_critical] == warnings
+    assert bool(list_topology_drift(feed, observed)) is has_drift
+
+
+def validate(want, have, stopped, confirm=()):
+    """Return the controller's errors."""
+    feed, observed = observe(want, have, stopped, confirm)
     return [each for each in compare_clusters_with_inventory({"feed": feed}, observed).findings if each.is_critical]
 
 
