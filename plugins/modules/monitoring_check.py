@@ -35,7 +35,7 @@ deployments:
   elements: dict
   returned: success
 instances:
-  description: "The Redis instances, each with C(host), C(deployment), C(uri), C(max_clients) and C(snapshots)."
+  description: "The Redis instances: C(host), C(deployment), C(uri), C(max_clients), C(snapshots) and C(machine)."
   type: list
   elements: dict
   returned: success

@@ -150,3 +150,35 @@ tests:
       - {eval_time: 20m, alertname: RedisReplicasMissing, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisWritesRefused, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisSentinelQuorumLost, exp_alerts: []}
+  - name: 'RedisClusterPrimariesConcentrated: fires for two of four primaries'
+    interval: 1m
+    input_series:
+      - {series: 'redis_cluster_size{job="redis", deployment="feed", instance="feed1"}', values: '4x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed1", machine="a"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed1", role="master"}', values: '1x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed2", machine="a"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed2", role="master"}', values: '1x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed3", machine="b"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed3", role="master"}', values: '1x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed4", machine="c"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed4", role="master"}', values: '1x40'}
+    alert_rule_test:
+      - {eval_time: 14m, alertname: RedisClusterPrimariesConcentrated, exp_alerts: []}
+      - eval_time: 15m
+        alertname: RedisClusterPrimariesConcentrated
+        exp_alerts:
+          - exp_labels: {deployment: feed, machine: a, severity: warning}
+            exp_annotations: {values: '<feed><a><2>'}
+  - name: 'RedisClusterPrimariesConcentrated: ignores replicas, and counts a primary that is down towards the total'
+    interval: 1m
+    input_series:
+      - {series: 'redis_cluster_size{job="redis", deployment="feed", instance="feed1"}', values: '3x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed1", machine="a"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed1", role="master"}', values: '1x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed2", machine="a"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed2", role="slave"}', values: '1x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed3", machine="b"}', values: '1x40'}
+      - {series: 'redis_instance_info{job="redis", deployment="feed", instance="feed3", role="master"}', values: '1x40'}
+      - {series: 'cistern:redis_cluster_machine{deployment="feed", instance="feed4", machine="c"}', values: '1x40'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: RedisClusterPrimariesConcentrated, exp_alerts: []}

@@ -100,6 +100,8 @@ class RedisTarget:
     max_clients: int
     # 1 if snapshots are enabled, or else 0.
     snapshots: int
+    # The SSH address and port of a cluster node, or "" in other modes.
+    machine: str = ""
 
 
 @dataclass(frozen=True)
@@ -277,6 +279,7 @@ def _describe_instance(instance: Instance, deployment: Deployment) -> RedisTarge
         uri=_format_uri(instance, deployment),
         max_clients=instance.get_integer("maxclients"),
         snapshots=int(instance.directives.get("save") not in (None, "", [])),
+        machine=":".join(map(str, instance.machine)) if instance.mode.has_slots else "",
     )
 
 

@@ -39,6 +39,7 @@ PROBLEMS = {
     "REDIS_PERSISTENCE_FAILED": ("warning", ["RedisPersistenceDegraded"]),
     "SENTINEL_ISOLATED": ("warning", ["RedisSentinelsMissing"]),
     "SENTINEL_PEER_UNREACHABLE": ("warning", ["RedisSentinelDown"]),
+    "CLUSTER_MACHINE_MAJORITY": ("warning", ["RedisClusterPrimariesConcentrated"]),
     "CLUSTER_REPLICAS_MISSING": ("warning", ["RedisShardReplicasMissing"]),
     "CLUSTER_REPLICA_LINK_DOWN": ("warning", ["RedisReplicationLinkDown"]),
     "CITUS_METADATA_NOT_SYNCED": ("warning", ["CitusMetadataNotSynced"]),

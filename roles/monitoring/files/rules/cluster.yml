@@ -47,6 +47,17 @@ groups:
           summary: Primary {{ $labels.instance }} of {{ $labels.deployment }} is missing {{ $value }} replicas.
           description: If a primary without replicas fails, its keys become unavailable and may be lost.
           runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/RedisShardReplicasMissing.md
+      # redis_cluster_size is the number of primaries with slots, including those that are down.
+      - alert: RedisClusterPrimariesConcentrated
+        expr: >-
+          sum by (deployment, machine) (cistern:redis_cluster_machine * on (deployment, instance) group_left () instance:redis_primary:bool)
+          >= on (deployment) group_left () max by (deployment) (redis_cluster_size{job="redis"}) / 2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: Machine {{ $labels.machine }} has {{ $value }} primaries of {{ $labels.deployment }}, which is half or more.
+          description: If this machine fails, no replica can be elected, and all shards reject requests.
+          runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/RedisClusterPrimariesConcentrated.md
       - alert: RedisClusterUnknownNode
         expr: deployment:redis_nodes_known:max - on (deployment) cistern:redis_nodes > 0
         for: 5m
