@@ -40,7 +40,7 @@ def run_as_server_user(operation, settings, directory):
     return OPERATIONS[operation].main(current)
 
 
-def run_job(cluster, node, operation):
+def run_job(cluster, node, operation, ha=False):
     """Run a backup job in a child process, and return its result or raise its exception."""
     settings = {
         "host": node.name,
@@ -59,6 +59,8 @@ def run_job(cluster, node, operation):
         "pause_workers": False,
         "metrics": "",
     }
+    if ha:
+        settings |= {"ha": True, "nodes": [{**each, "group": group} for group, each in enumerate(settings["nodes"])]}
     (node.directory / "job.json").write_text(json.dumps(settings))
     with ProcessPoolExecutor(1, multiprocessing.get_context("fork")) as pool:
         return pool.submit(run_as_server_user, operation, settings, str(node.directory)).result()

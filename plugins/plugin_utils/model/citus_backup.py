@@ -8,6 +8,7 @@ import re
 from ...module_utils.backup.citus.spec import BackedUpNode, CitusJobConfig, Coordinator, Retention
 from ...module_utils.backup.probe_spec import ProbeSpec, SettingsFile
 from ...module_utils.citus.coverage import CoverageSpec
+from ...module_utils.citus.spec import SOCKET_DIR
 from ...module_utils.host.findings import Finding
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..citus import backup
@@ -57,16 +58,24 @@ class BackupModel:
 
     @property
     def archive_command(self) -> str:
-        return f"pgbackrest --config={self.config_path} --stanza={self.stanza} archive-push %p" if self.settings else ""
+        return self._format_wal_command("archive-push", "%p")
 
     @property
     def restore_command(self) -> str:
-        """The command with which a standby fetches WAL that its primary no longer has.
+        """The command with which a standby fetches WAL that its primary no longer has."""
+        return self._format_wal_command("archive-get", '--io-timeout=5 --no-archive-async %f "%p"')
 
-        PostgreSQL also calls it during a promotion, which an unreachable repository must not delay for long.
-        """
-        options = f"--config={self.config_path} --stanza={self.stanza} --io-timeout=5 --no-archive-async"
-        return f'pgbackrest {options} archive-get %f "%p"' if self.settings else ""
+    @property
+    def wal_script(self) -> str:
+        """The wrapper that keeps an unreachable repository from delaying Patroni."""
+        return self.node.patroni_config_file.removesuffix(".yml") + "-wal.sh"
+
+    def _format_wal_command(self, operation: str, arguments: str) -> str:
+        if not self.settings:
+            return ""
+        command = f"pgbackrest --config={self.config_path} --stanza={self.stanza} {operation} {arguments}"
+        outage_file = f"{SOCKET_DIR}/.repository-outage-{self.node.cluster}"
+        return f"/bin/bash {self.wal_script} {outage_file} {command}" if self.node.patroni else command
 
     @property
     def repository_dir(self) -> str:
@@ -177,7 +186,8 @@ class BackupModel:
         return {
             "full": settings.full,
             "differential": settings.differential,
-            "check": "hourly",
+            # With high availability, the check takes the backup that closes a WAL gap after a failover.
+            "check": "*:2/5" if self.cluster.has_ha else "hourly",
             # The current primary is ignored on purpose, so that a failover does not change the backup configuration.
             "point": settings.restore_point if self.cluster.may_coordinate else "",
             "verify": settings.verify,

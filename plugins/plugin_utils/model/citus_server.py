@@ -205,6 +205,7 @@ class ServerModel(ClusterModel):
         }
         return [
             build_file_spec(script, template="etc/patroni/cluster-promoted.sh.j2", vars=values),
+            build_file_spec(self.backup.wal_script, template="etc/patroni/cluster-wal.sh.j2"),
             build_file_spec(programs, "0755"),
             build_file_spec(launcher, "0755", template="etc/patroni/cluster-start.py.j2"),
             build_file_spec(node.patroni_config_file, template="etc/patroni/cluster.yml.j2", vars=values),

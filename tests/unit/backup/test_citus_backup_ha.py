@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     stanza,
     take,
     verify,
+    wal_gap,
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState, Outcome
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
@@ -68,10 +69,17 @@ def test_archiving_check_creates_a_missing_stanza_and_takes_a_backup_on_each_new
     session = FakeSession(lambda query, _parameters: answers.get(query, False))
     monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext())
     monkeypatch.setattr(retention, "_read_restore_points_to_keep", lambda _job: [])
+    monkeypatch.setattr(point, "read_local_position", lambda _job: WalPosition("db1", timeline, "0/9000000"))
     job = make_job(tmp_path, operation="check", session=session)
     job.pgbackrest.found = [make_stanza("db1", make_backup("20261128-120000F"))] if has_stanza else []
     check.main(job)
     assert [call[0] for call in job.pgbackrest.calls] == commands
+
+
+def test_recovery_needs_the_segment_with_a_timeline_switch_only_from_the_newer_timeline():
+    history = [(1, "0/5000000"), (2, "1/10000A0"), (4, "1/1000F00"), (5, "1/2000000")]
+    found = wal_gap.list_required_segments(mock.Mock(timeline=2, lsn="0/FF000100"), history, 16 << 20)
+    assert found == ["0000000200000000000000FF", "000000020000000100000000", "000000050000000100000001"]
 
 
 def test_promoted_coordinator_reports_the_restore_points_created_by_the_previous_coordinator(tmp_path):

@@ -7,6 +7,7 @@ newest full backup, so the repository alone is enough to list them.
 from __future__ import annotations
 
 import contextlib
+import json
 import re
 import time
 from collections.abc import Mapping
@@ -16,11 +17,11 @@ from ...citus.client import Session
 from ...citus.coverage import describe_scope
 from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
 from ...citus.spec import split_endpoint
-from ...host import wait
+from ...host import records, wait
 from ...host.findings import Finding
 from ..errors import BackupFailed
 from ..pgbackrest import LOCKED, Failure
-from . import metrics, nodes, retention
+from . import metrics, nodes, retention, wal_gap
 from .job import Job, Outcome
 from .listing import PREFIX, format_annotation
 from .nodes import NodeValue
@@ -74,6 +75,8 @@ def main(job: Job) -> CitusBackupResult:
                 job.update_state(lambda state: replace(state, reserved_names=[*state.reserved_names, name]))
             with job.database() as session:
                 point = create_restore_point(job.config, session, name, at)
+            if job.config.ha and (gap := wal_gap.find_gap(job, point.nodes.values(), at)):
+                raise BackupFailed(gap)
             point = replace(point, accepted=job.config.deployment in request.confirm)
             job.update_state(lambda state: replace(state, unlisted_points=[*state.unlisted_points, point]))
             is_listed = record_restore_points_in_repository(job)
@@ -161,6 +164,12 @@ def _map_groups_to_timelines(positions: Mapping[str, NodeValue[_Position]]) -> d
 def _execute_create_restore_point(config: CitusJobConfig, session: Session, name: str) -> None:
     with nodes.pause_worker_commits(session, config.deployment) if config.pause_workers else contextlib.nullcontext():
         session.execute("SELECT pg_catalog.citus_create_restore_point(%s)", [name])
+
+
+def read_local_position(job: Job) -> WalPosition:
+    with job.database() as session:
+        text = session.fetch_value(str, f"SELECT pg_catalog.json_strip_nulls(({POSITION_QUERY}))::text")
+    return _parse_position(job.config.stanza, records.load(_Position, json.loads(text)))
 
 
 def _parse_position(stanza: str, position: _Position) -> WalPosition:

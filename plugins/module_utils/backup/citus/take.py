@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from ...host.findings import Finding
 from ..errors import BackupFailed, Damaged, NotReachable
-from . import metrics, nodes, point, retention
+from . import metrics, nodes, point, retention, wal_gap
 from .job import Job, Outcome
 from .spec import CitusBackupResult
 from .standby import skip_unless_primary
@@ -28,6 +28,10 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
     try:
         with nodes.hold_cluster_backup_lock(job) as unlocked:
             backup_start = time.time()
+            gap = wal_gap.find_gap(job, [point.read_local_position(job)], backup_start) if job.config.ha else None
+            if gap:
+                # A differential backup could expire first, and leave later restore points with a base before the gap.
+                backup_type = "full"
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
             job.pgbackrest.call("backup", f"--type={backup_type}", "--no-expire-auto")
         if job.config.coordinates:
@@ -53,5 +57,7 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
         )
     size = f"{newest.bytes / (1 << 20):.0f} MiB as {newest.label}" if newest else "unknown"
     parts = [f"backed up {job.config.stanza}, {size}, in {seconds:.1f} s", unlocked, deferred]
+    if gap:
+        parts.append(replace(gap, remedy="This is that backup").as_warning())
     message = Finding.step("BACKUP_CREATE", "; ".join(str(part) for part in parts if part))
     return CitusBackupResult(message, None, newest.label if newest else "")

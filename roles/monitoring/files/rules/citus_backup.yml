@@ -40,7 +40,7 @@ groups:
           runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/CitusBackupRepositoryUnreachable.md
 
       # -- WAL archiving and restore points
-      # The check runs hourly. A single failure may be a short outage, so two in a row are required. A WAL backlog is detected immediately. Grouping
+      # The check runs at least hourly. One failure may be a short outage, so several are required. A WAL backlog is detected immediately. Grouping
       # by `instance`, the only common label, yields one alert per node.
       - alert: CitusArchiveFailing
         expr: >-
