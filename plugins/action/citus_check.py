@@ -21,6 +21,7 @@ class ActionModule(InventoryCheck):
     """Validates the Citus inventory, and returns the cluster as a CitusCheck.
 
     With `machines`, it also validates the inventory against the hosts' observations in the register `observed`.
+    With `replaces_data`, it ignores the problems that a restore resolves.
     """
 
     ROLE = "citus"
@@ -32,6 +33,7 @@ class ActionModule(InventoryCheck):
             target=str(self.target),
             confirmed=[str(name).strip() for name in check_type_list(self.vars.get("cistern_confirm") or [])],
             observed=Register(args.get("observed", Register.CITUS_OBSERVED)) if args.get("machines") else None,
+            replaces_data=bool(args.get("replaces_data")),
             is_own_play=self.is_own_play,
             applies_tasks=self.will_apply_tagged_tasks(TAGS),
             tags=self.select_tags(check.TAGS),

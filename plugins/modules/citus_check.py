@@ -19,6 +19,10 @@ options:
     description: Whether to also validate the inventory against the observed state of the hosts.
     type: bool
     default: false
+  replaces_data:
+    description: Whether to ignore lost and damaged data, because a restore is about to replace it.
+    type: bool
+    default: false
   observed:
     description: Name of the variable that holds the registered result of M(cistern.core.observe).
     type: str

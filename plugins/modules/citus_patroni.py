@@ -28,8 +28,9 @@ options:
       - V(stop) stops and disables Patroni, and stops PostgreSQL.
       - V(set_aside) stops a standby and renames its data directory, so that it copies a restored primary.
       - V(expire) waits until etcd no longer lists a stopped member.
+      - V(check) fails unless etcd is available and lists only members that are in the inventory.
     type: str
-    choices: [start, switchover, failover, rebuild, pause, detach, stop, set_aside, expire]
+    choices: [start, switchover, failover, rebuild, pause, detach, stop, set_aside, expire, check]
     required: true
   lost: {description: The dead or reinstalled host that V(failover) replaces., type: str, default: ''}
   candidate: {description: The standby to promote. By default Patroni selects it., type: str, default: ''}

@@ -22,10 +22,11 @@ options:
   phase:
     description:
       - V(observe) reports the progress of any restore, and the available restore points.
+      - V(point) creates a restore point of the current data, on the coordinator.
       - V(fetch) restores into a separate directory, V(close) stops the server, V(replace) starts it with the restored
         data, V(verify) tests the cluster on the coordinator, and V(finish) admits clients or rolls back.
     type: str
-    choices: [observe, fetch, close, replace, verify, finish]
+    choices: [observe, fetch, point, close, replace, verify, finish]
     required: true
   node:
     description: The node's C(version), C(cluster), C(data_dir), C(port), C(database), application C(roles) and

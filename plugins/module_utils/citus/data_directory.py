@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import os
 import re
 import time
 from dataclasses import dataclass
@@ -37,6 +38,13 @@ def inspect_data_directory(path: str) -> DataDirectory:
         is_initialized=bool(oids) and "PG_VERSION" in names and "pg_control" in _list_directory(f"{path}/global"),
         has_databases=any(oid >= FIRST_USER_OID for oid in oids),
     )
+
+
+def is_mount_point(path: str) -> bool:
+    """Unlike os.path.ismount(), this detects a bind mount within one file system. See proc_pid_mountinfo(5)."""
+    parent, name = os.path.split(path.rstrip("/"))
+    escaped = os.path.join(fs.realpath(parent), name).replace(" ", r"\040")
+    return any(line.split(" ")[4:5] == [escaped] for line in fs.read_text_or_empty("/proc/self/mountinfo").split("\n"))
 
 
 def _list_directory(path: str) -> list[str]:

@@ -41,7 +41,7 @@ RESTORE = (
 REBUILD = (
     "If the data still exists, mount its volume or correct the inventory. Otherwise, run cistern.core.citus with "
     "confirmation to prepare an empty node, then restore the cluster with cistern.core.citus_restore "
-    "-e cistern_target=<database> -e citus_restore_to=latest. "
+    "-e cistern_target=<database> -e citus_restore_to=latest and the same confirmation. "
     "docs/recovery/citus-recovery.md has the steps, with and without a backup."
 )
 

@@ -63,6 +63,8 @@ class Request:
     applies_tasks: bool = True
     # Those of TAGS that the run includes.
     tags: Collection[str] = TAGS
+    # Whether a restore is about to replace the data of all nodes, which may therefore be lost or damaged.
+    replaces_data: bool = False
 
 
 def validate(variables: HostVariables, request: Request) -> tuple[list[Finding], CitusCheck | None]:
@@ -195,7 +197,9 @@ class _Hosts:
             return renamed, self.result
         if not (has_errors or errors):
             errors = self._check_patroni_groups()
-        if not (has_errors or errors):
+        if self.request.replaces_data:
+            errors += data_safety.list_refusals_that_outlast_restore(self.reports)
+        elif not (has_errors or errors):
             step = data_safety.Maintain() if self.request.operation in MAINTENANCE else data_safety.Provision()
             errors, lost = data_safety.check_for_lost_data(
                 self.result.nodes, self.observed, step, self.request.confirmed
@@ -222,6 +226,7 @@ class _Hosts:
             *(() if self.request.operation else self._find_skipped_prerequisites()),
             *(() if self.request.operation or has_errors or errors else self._report_changed_variables()),
             *backup.find_backup_warnings(self.cluster.nodes[0], self.reports),
+            *self._find_mounted_data_directories(),
         ]
         successor = "" if has_errors else self._select_successor()
         if isinstance(successor, Finding):
@@ -243,6 +248,16 @@ class _Hosts:
     def _list_inspected_nodes(self) -> list[Node]:
         present = {node.host for node in self.result.nodes if node.is_present}
         return [node for node in self.cluster.nodes if node.host in self.reports and node.host in present]
+
+    def _find_mounted_data_directories(self) -> list[Finding]:
+        warning = Finding(
+            "RESTORE_DATA_DIR_IS_MOUNT",
+            "is a mount point, so no backup can be restored here: a restore renames this directory",
+            "Use a subdirectory of the volume; see docs/recovery/citus-restore.md",
+            "citus_data_dir",
+        ).as_warning()
+        nodes = self._list_inspected_nodes()
+        return merge_by_host((warning, node.host) for node in nodes if self.reports[node.host].is_mount_point)
 
     def _find_deleted_proxies(self) -> list[Finding]:
         """A restart, a switchover or a recovery is never refused for this reason."""
@@ -320,6 +335,8 @@ class _Hosts:
         errors = [
             high_availability.check_patroni_version(host, each.version) for host, each in installed.items() if each
         ]
+        if self.request.replaces_data:
+            return [*filter(None, errors)]
         may_restart = all(node.may_restart for node in self.cluster.nodes)
         if not self.request.operation:
             errors += groups.find_groups_without_primary(self.result.nodes, self.reports)

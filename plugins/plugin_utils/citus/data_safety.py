@@ -20,6 +20,11 @@ from .spec import Member
 
 # Refusals to create a database cluster. They do not apply to a standby.
 NEW_CLUSTER_CODES = ("CITUS_DATA_DIR_MISSING", "CITUS_DATA_DIR_NOT_EMPTY")
+# Refusals that depend on the current data. A restore checks the locale and the files that a start needs by itself.
+CURRENT_DATA_CODES = (
+    *NEW_CLUSTER_CODES,
+    *("CITUS_LOCALE_CHANGED", "CITUS_SERVER_IS_STANDBY", "CITUS_SHARD_MOVE_RUNNING", "FILE_NEEDED_AT_START"),
+)
 
 
 @dataclass(frozen=True)
@@ -83,6 +88,10 @@ def check_for_lost_data(
     if not errors and not lost and coordinator in observed and (cluster := observed[coordinator].cluster):
         errors = cluster.refused
     return list(dict.fromkeys(errors)), list(dict.fromkeys(lost))
+
+
+def list_refusals_that_outlast_restore(reports: Reports) -> list[Finding]:
+    return [each for report in reports.values() for each in report.refused if each.code not in CURRENT_DATA_CODES]
 
 
 def _find_data_loss_risks(primaries: Sequence[Member], reports: Reports) -> list[Risk]:

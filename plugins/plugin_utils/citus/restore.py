@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import timedelta
 
 from ...module_utils.backup.citus.base_backup import find_base_backup, find_restore_points_after_size_drop
 from ...module_utils.backup.errors import BackupFailed
@@ -45,6 +46,9 @@ class Request:
     source: str = ""
     database: str = ""
     confirmed: list[str] = field(default_factory=list)
+    # The reasons why the restore could not be undone; see RestoreState.
+    lost: list[str] = field(default_factory=list)
+    omitted: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -65,6 +69,8 @@ class ClusterRestore:
 
     nodes: dict[str, RestorePlan] = field(default_factory=dict)
     errors: list[Finding] = field(default_factory=list)
+    # None if the nodes already have the data.
+    point: RestorePoint | None = None
 
 
 def plan_cluster_restore(
@@ -81,6 +87,8 @@ def plan_cluster_restore(
             problem = f"a restore to {name} is unfinished, but some nodes admit clients and may have newer data"
             raise BackupFailed(Finding("RESTORE_IN_PROGRESS", problem, f"Specify {name} to finish it first"))
         have_data = all(_has_downloaded_backup(journals.get(node.host, Journal()), to) for node in request.nodes)
+        if to == FORMER and not unfinished:
+            return _plan_undo(request, disks)
         if to == FORMER or (unfinished and have_data):
             # The nodes already have the data, so this works even if the repository is unreachable.
             return ClusterRestore({node.host: resumed for node in request.nodes})
@@ -95,12 +103,47 @@ def plan_cluster_restore(
     }
     # Disk space is not checked on nodes that are resuming an interrupted restore.
     checked = {host: disk for host, disk in disks.items() if journals.get(host, Journal()).admits_clients}
-    state = RestoreState(request.database, checked, _find_size_drops(repository, point.cluster))
+    lost, omitted = ([], []) if unfinished else (request.lost, request.omitted)
+    state = RestoreState(request.database, checked, _find_size_drops(repository, point.cluster), lost, omitted)
+    return ClusterRestore(plan.nodes, [*plan.errors, *_list_refusals(plan.nodes | copies, state, request)], point)
+
+
+def _list_refusals(plans: Mapping[str, RestorePlan], state: RestoreState, request: Request) -> list[Finding]:
     try:
-        refuse_unsafe_restore(plan.nodes | copies, state, request.confirmed)
+        refuse_unsafe_restore(plans, state, request.confirmed)
     except LosesData as refusal:
-        return ClusterRestore(plan.nodes, [*plan.errors, *refusal.args])
-    return plan
+        return [*refusal.args]
+    return []
+
+
+def _plan_undo(request: Request, disks: Mapping[str, Disk]) -> ClusterRestore:
+    """Plan the return to the previous data. Only the primaries of that time have all of its commits."""
+    plans = {node.host: RestorePlan(FORMER) for node in request.nodes}
+    errors = _list_refusals(plans, RestoreState(request.database, {}, {}, request.lost, request.omitted), request)
+    for node in request.nodes:
+        if node.host not in disks or disks[node.host].has_previous:
+            continue
+        if holder := next((host for host in node.standbys if host in disks and disks[host].has_previous), ""):
+            problem = f"the data from before the last restore is on {holder}, which is now a standby"
+            remedy = (
+                f"First run cistern.core.citus_switchover -e cistern_target={node.host} -e citus_switchover_to={holder}"
+            )
+            errors.append(Finding("RESTORE_PREVIOUS_ON_STANDBY", problem, remedy))
+        else:
+            problem = f"{node.host} has no usable data directory from before the last restore"
+            remedy = "Set citus_restore_to to a restore point instead"
+            errors.append(Finding("RESTORE_PREVIOUS_DATA_MISSING", problem, remedy))
+    return ClusterRestore(plans, errors)
+
+
+def describe_selection(point: RestorePoint, to: str, now: float) -> str:
+    """State how far the point lies before the time in `to`, or else before the Unix time `now`."""
+    requested = None if to == point.name else parse_timestamp(to)
+    distance = timedelta(seconds=max(0, round((requested or now) - point.at)))
+    return (
+        f"Restore point {point.name} is from {format_timestamp(point.at)}, {distance} (h:mm:ss) before "
+        f"{'the requested time' if requested else 'now'}. The restored data lacks all commits after that point."
+    )
 
 
 def _resolve_target(to: str, unfinished: Collection[str], points: Sequence[RestorePoint]) -> str:
@@ -160,12 +203,14 @@ def select_restore_point(to: str, points: Sequence[RestorePoint]) -> RestorePoin
 
     `to` is "latest", a restore point's name, or a timestamp, which selects the last restore point up to that time.
     """
+    if named := [point for point in points if point.name == to]:
+        return named[0]
+    # Otherwise a repeated restore would bring back the data that the first one replaced.
+    points = [point for point in points if not point.precedes_restore]
     if not points:
         raise BackupFailed(Finding("RESTORE_NO_POINTS", "the repository has no restore point"))
     if to == LATEST:
         return points[0]
-    if named := [point for point in points if point.name == to]:
-        return named[0]
     until = parse_timestamp(to)
     if until is None:
         hint = format_spelling_hint(to, [point.name for point in points])
@@ -189,7 +234,7 @@ def _assign_groups(point: RestorePoint, nodes: Sequence[Target]) -> dict[str, Ta
             Finding(
                 "RESTORE_NODE_COUNT_MISMATCH",
                 problem,
-                "Select another restore point, or see the errors in docs/recovery/citus-restore.md",
+                "Select another restore point, or add or remove workers first; see docs/recovery/citus-restore.md",
             )
         )
     if any(node.group is not None and str(node.group) != group for group, node in groups.items()):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -41,6 +42,16 @@ class RestoreStatus:
     is_target: bool = False
     # Whether this host restores the coordinator's data, and therefore verifies the restored cluster.
     verifies: bool = False
+    is_resumed: bool = False
+    # Whether this host creates a restore point of the current data.
+    creates_point: bool = False
+    # Whether the primary of this host's group lacked its data at the last inspection.
+    is_group_lost: bool = False
+    # Whether the cluster needs a backup afterwards, because those of the previous data may have expired.
+    needs_backup: bool = False
+    # For the operator: the selected restore point, and how to undo the restore.
+    selection: str = ""
+    undo: str = ""
 
 
 @dataclass(frozen=True)
@@ -106,6 +117,40 @@ class RestoreModel(ServerModel):
             error=Finding.from_error(errors[0].code, RuntimeError(*errors)) if errors else None,
         )
 
+    @property
+    def is_resumed(self) -> bool:
+        return not all(journal.admits_clients for journal in self.journals.values())
+
+    @cached_property
+    def lost_hosts(self) -> list[str]:
+        """The targets that are empty, or have only the data of a standby."""
+        return [
+            host
+            for host in self.targets
+            if (report := self.reports.get(host))
+            and (
+                (report.metadata and report.metadata.has_never_joined)
+                or (report.member and report.member.has_standby_signal)
+            )
+        ]
+
+    @cached_property
+    def omitted_workers(self) -> list[str]:
+        """The addresses of the workers in pg_dist_node that do not take part in the restore."""
+        report = self.reports.get(self.targets[0])
+        return [
+            each.address
+            for each in (report.metadata.nodes if report and report.metadata else [])
+            if each.group
+            and not any(each.endpoint == node.endpoint or each.group == node.group for node in self.present_nodes)
+        ]
+
+    @property
+    def is_reversible(self) -> bool:
+        if self.is_resumed:
+            return all(journal.is_reversible for journal in self.journals.values())
+        return not (self.lost_hosts or self.omitted_workers)
+
     def check_prerequisites(self) -> Iterator[Finding]:
         """Yield the reasons why the restore cannot start."""
         if self.variables.get("cistern_target") != self.node.database:
@@ -125,14 +170,6 @@ class RestoreModel(ServerModel):
             yield from self._check_high_availability_prerequisites()
 
     def _check_high_availability_prerequisites(self) -> Iterator[Finding]:
-        if self.requested_point == restore.PREVIOUS:
-            # Patroni would promote the previous data to a timeline that the restored data has already archived.
-            yield Finding(
-                "RESTORE_PREVIOUS_UNSUPPORTED",
-                "previous is not supported with citus_ha",
-                "Select a restore point from before the last restore instead",
-                "citus_restore_to",
-            )
         if absent := [node.host for node in self.nodes if not node.is_present]:
             yield Finding(
                 "RESTORE_MEMBER_ABSENT",
@@ -154,7 +191,9 @@ class RestoreModel(ServerModel):
         node, plan = self.node, None
         if self.host in self.observations:
             own = self._plan_restore().nodes.get(self.host, RestorePlan())
-            plan = dataclasses.replace(own, role=self._find_application_role(), has_ha=self.has_ha)
+            plan = dataclasses.replace(
+                own, role=self._find_application_role(), has_ha=self.has_ha, is_reversible=self.is_reversible
+            )
         return RestoreSpec(
             phase="observe",
             node=RestoreNode(
@@ -178,12 +217,21 @@ class RestoreModel(ServerModel):
             for problem in (self.results.get(register, RestoreResult, host) or RestoreResult()).problems
         ]
         is_target = self.host in self.targets
+        plan = self._plan_restore()
+        can_back_up = self.is_backed_up and not self.repository.error
+        undo = f"cistern.core.citus_restore -e cistern_target={self.node.database} -e citus_restore_to=previous"
         return RestoreStatus(
-            errors=format_all(self._plan_restore().errors),
+            errors=format_all(plan.errors),
             problems=format_all([*problems, *self._find_failovers_during_fetch()]),
             has_previous_data=is_target and self.journals[self.host].admits_clients,
             is_target=is_target,
             verifies=self.host == self.targets[0],
+            is_resumed=self.is_resumed,
+            creates_point=self.host == self.targets[0] and can_back_up and self.is_reversible and not self.is_resumed,
+            is_group_lost=any(node.host in self.lost_hosts for node in self.members),
+            needs_backup=can_back_up and self.has_ha and self.requested_point == restore.PREVIOUS,
+            selection=restore.describe_selection(plan.point, self.requested_point, time.time()) if plan.point else "",
+            undo=f"To undo this restore, run {undo}" if self.is_reversible else "This restore cannot be undone.",
         )
 
     def _find_failovers_during_fetch(self) -> list[Finding]:
@@ -219,6 +267,8 @@ class RestoreModel(ServerModel):
             source=self.variables.get("citus_restore_source") or "",
             database=self.node.database,
             confirmed=[*map(str, self.confirmations)],
+            lost=self.lost_hosts,
+            omitted=self.omitted_workers,
         )
         disks = {host: result.disk for host, result in self.observations.items() if result.disk}
         return restore.plan_cluster_restore(request, self.repository, self.journals, disks)

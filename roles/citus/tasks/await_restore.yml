@@ -14,4 +14,5 @@
       [CITUS_RESTORE_REQUIRED] The data of {{ __citus_validated.lost | join(', ') }} must now be restored. Without a backup, see
       docs/recovery/citus-recovery.md. Otherwise, return all nodes to the last restore point with:
       cistern.core.citus_restore -e cistern_target={{ citus_database }} -e citus_restore_to=latest
+      -e cistern_confirm={{ __citus_validated.lost | join(',') }}
   run_once: true

@@ -23,6 +23,8 @@
   when:
     - citus_tables | length > 0
     - __citus_node.is_coordinator
+    # Restored tables may predate citus_tables. The next provisioning run reports the conflict.
+    - __cistern_operation | default('') != 'citus_restore' or __citus_observed.tables.refused | default([]) == []
   tags: [citus, citus_tables]
 
 # After the topology and the tables, because Citus does not copy the privileges of all objects to a worker.

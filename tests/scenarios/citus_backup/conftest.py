@@ -37,11 +37,14 @@ def store(inventory, coordinator):
 
 
 @pytest.fixture(autouse=True)
-def restore_after_failure(request, playbook):
+def restore_after_failure(request, playbook, cluster):
     """Tests undo their own changes, so restore the latest backup only after a failure."""
     yield
     if getattr(request.node, "failed", False):
-        playbook.run({"cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
+        playbook.run(
+            {"cistern_target": "chat", "citus_restore_to": "latest", "cistern_confirm": [*cluster]},
+            name="citus_restore",
+        )
 
 
 @pytest.fixture(scope="session")

@@ -26,7 +26,7 @@ def prepare_for_restore(playbook, refused):
     """Rerun with the printed confirmation, and return the variables of the restore command that this prints."""
     prepared = playbook.run(dict(re.findall(r"-e (cistern_confirm)=(\w+)", refused.output)), fails=True)
     assert Message("CITUS_RESTORE_REQUIRED", "cistern.core.citus_restore") in prepared.messages, prepared.output
-    return dict(re.findall(r"-e (cistern_target|citus_restore_to)=(\w+)", prepared.output))
+    return dict(re.findall(r"-e (cistern_target|citus_restore_to|cistern_confirm)=(\w+)", prepared.output))
 
 
 def write_to_shards(coordinator):

@@ -293,10 +293,15 @@ def test_restore_returns_all_members_to_a_point_from_before_a_switchover(playboo
     load.assert_nothing_lost()
     cluster.wait_until_redundant()
     playbook.run(target, name="citus_backup")
-    assert count_transfers() > expected
+    replaced = count_transfers()
+    assert replaced > expected
 
     playbook.run({**target, "citus_restore_to": "before-switchover"}, name="citus_restore")
     cluster.wait_until_redundant()
     assert count_transfers() == expected
     assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
     playbook.run(target, name="citus_backup")
+
+    playbook.run({**target, "citus_restore_to": "previous"}, name="citus_restore")
+    cluster.wait_until_redundant()
+    assert count_transfers() == replaced

@@ -103,3 +103,17 @@ def test_new_cluster_with_high_availability_needs_patroni_and_a_new_etcd_cluster
     errors, result = validate(dict.fromkeys(hosts, empty), hosts, variables)
     assert errors == [] and result.without_patroni == [*hosts]
     assert result.etcd.new_cluster_id and result.etcd.hosts == variables["etcd"]
+
+
+def test_validation_before_a_restore_ignores_only_the_problems_of_the_data():
+    refused = [Finding(code, "x") for code in ("CITUS_DATA_DIR_MISSING", "CITUS_DATA_DIR_CHANGED")]
+    observed = {"w": dump_observation({"metadata": JOINED, "refused": refused}, OLD_CITUS)}
+    errors, _result = validate(observed, operation="citus_restore", target="chat", replaces_data=True)
+    assert errors == ["CITUS_DATA_DIR_CHANGED", "CITUS_UPGRADE_REQUIRED"]
+
+
+def test_warns_about_a_data_directory_that_is_a_mount_point():
+    observed = {"__citus_observed": dump_observation({"metadata": Metadata(), "is_mount_point": True})}
+    inventory = citus_specs.build_inventory(HOSTS, registers=dict.fromkeys(HOSTS, observed))
+    findings, result = check.validate(inventory["c"], check.Request(observed=Register.CITUS_OBSERVED))
+    assert result and "RESTORE_DATA_DIR_IS_MOUNT" in [finding.code for finding in findings]

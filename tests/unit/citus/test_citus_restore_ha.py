@@ -5,12 +5,19 @@ import types
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import fetch
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import parse_stanza
+from ansible_collections.cistern.core.plugins.module_utils.citus.data_directory import is_mount_point
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.plan import plan_operation
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.spec import OperationSpec
 from ansible_collections.cistern.core.plugins.module_utils.citus.ha.steps import SetDataAside
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.api import RegisteredMember
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import FetchRequest
 from ansible_collections.cistern.core.plugins.module_utils.host import fs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from citus_servers import build_spec
 from fake_backup_job import Job
 from fake_citus_node import Node
+from messages import raises
 from pgbackrest_fakes import Repository
 
 
@@ -42,3 +49,22 @@ def test_recovery_does_not_reuse_timeline_numbers_that_are_already_in_the_wal_ar
     with fetch._reserve_archived_timelines(job, FetchRequest(str(tmp_path), "", "", timeline=8)):
         assert sorted(path.name for path in wal.iterdir()) == ["00000009.history", "0000000A.history"]
     assert list(wal.iterdir()) == []
+
+
+def test_check_refuses_running_members_that_the_inventory_omits():
+    patroni = types.SimpleNamespace(hosts=["c1"], scope="chat", unit="patroni", settings=types.SimpleNamespace(ttl=20))
+    spec, state = OperationSpec(build_spec(), "check"), types.SimpleNamespace(registered=[RegisteredMember("c1")])
+    assert plan_operation(spec, patroni, state) == []
+    state.registered.append(RegisteredMember("w9"))
+    with raises(Refused, "CITUS_PATRONI_SCOPE_IN_USE"):
+        plan_operation(spec, patroni, state)
+
+
+def test_refuses_a_journal_of_another_version(tmp_path):
+    journal.write_journal(str(tmp_path), journal.Journal(version=journal.VERSION + 1))
+    with raises(Refused, "RESTORE_JOURNAL_INVALID"):
+        journal.read_journal(str(tmp_path))
+
+
+def test_detects_mount_points(tmp_path):
+    assert is_mount_point("/proc/") and not is_mount_point(str(tmp_path))

@@ -4,6 +4,7 @@ import citus_specs
 import local_role
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import GroupMember
+from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata, RegisteredNode
 from messages import extract_codes
 
 GROUPS = {"c1": 0, "c2": 0, "w1": 4, "w2": 4}
@@ -27,7 +28,7 @@ BACKUPS = [
 ]
 
 
-def derive(part, host, primaries=("c2", "w2"), stanzas=None, changes=None, fetched=(), **play):
+def derive(part, host, primaries=("c2", "w2"), stanzas=None, changes=None, fetched=(), metadata=None, **play):
     """`stanzas` is {group: stanza} of the restore point, and `changes` overrides the restore observation by host."""
     stanzas = stanzas or {"0": "chat-group0", "4": "chat-group4"}
     positions = {
@@ -45,7 +46,10 @@ def derive(part, host, primaries=("c2", "w2"), stanzas=None, changes=None, fetch
         name: {
             "__citus_check": CHECK,
             "__citus_observed": citus_specs.dump_observation(
-                {"member": GroupMember("primary" if name in primaries else "standby", **member)}
+                {
+                    "member": GroupMember("primary" if name in primaries else "standby", **member),
+                    "metadata": (metadata or {}).get(name),
+                }
             ),
             "__citus_restore_observed": {**found, **(changes or {}).get(name, {})},
             "__citus_restore_fetched": {"problems": []} if name in fetched else {"skipped": True},
@@ -102,9 +106,36 @@ def test_restore_status_reports_conditions_that_make_a_high_availability_restore
     ("play", "codes"),
     [
         ({}, []),
-        ({"citus_restore_to": "previous"}, ["RESTORE_PREVIOUS_UNSUPPORTED"]),
+        ({"citus_restore_to": "previous"}, []),
         ({"citus_restart_policy": "report"}, ["CITUS_HA_NEEDS_RESTART"]),
     ],
 )
 def test_refuses_unsupported_restores_before_contacting_hosts(play, codes):
     assert extract_codes(derive("restore_errors", "c1", **play)) == codes
+
+
+@pytest.mark.parametrize(
+    ("holders", "codes"),
+    [(("c2", "w2"), []), (("c2", "w1"), ["RESTORE_PREVIOUS_ON_STANDBY"]), (("c2",), ["RESTORE_PREVIOUS_DATA_MISSING"])],
+)
+def test_undo_needs_the_previous_data_on_each_primary(holders, codes):
+    kept = {"disk": {"data_dir": "/data", "is_mount": False, "free": 0, "has_previous": True}}
+    status = derive("restore_status", "c2", changes=dict.fromkeys(holders, kept), citus_restore_to="previous")
+    assert extract_codes(status["errors"]) == codes
+
+
+@pytest.mark.parametrize(
+    ("metadata", "target"),
+    [({"w2": Metadata()}, "w2"), ({"c2": Metadata(0, [RegisteredNode("w9.lan", 5432, 9, 9, True)])}, "chat")],
+)
+def test_irreversible_restore_needs_confirmation_unless_it_is_resumed(metadata, target):
+    assert extract_codes(derive("restore_status", "c2", metadata=metadata)["errors"]) == ["RESTORE_NOT_REVERSIBLE"]
+    resumed = {"c2": {"journal": {"state": "closed", "point": "noon"}}}
+    for options in ({"cistern_confirm": target}, {"changes": resumed}):
+        status = derive("restore_status", "c2", metadata=metadata, **options)
+        assert status["errors"] == [] and not status["creates_point"]
+
+
+def test_only_the_coordinator_creates_a_restore_point_and_only_with_backups():
+    assert [host for host in GROUPS if derive("restore_status", host)["creates_point"]] == ["c2"]
+    assert not derive("restore_status", "c2", citus_backup={})["creates_point"]

@@ -158,6 +158,18 @@ def test_restore_needs_confirmation_if_the_restore_point_has_far_less_data_than_
     assert ("noon" in restore.format_restore_points(build_arguments(case)[1])[0]) == is_shrunk
 
 
+def test_only_its_name_selects_the_point_that_a_restore_created():
+    evening, noon = build_arguments({})[1].points
+    points = [dataclasses.replace(evening, name="before-restore-20261128T180000Z"), noon]
+    selected = [restore.select_restore_point(to, points) for to in ("latest", "2026-11-29 00:00", points[0].name)]
+    assert selected == [noon, noon, points[0]]
+
+
+@pytest.mark.parametrize(("to", "distance"), [("2026-11-28 12:04:30", "0:04:30"), ("noon", "2:00:00")])
+def test_reports_the_distance_to_the_requested_time_or_to_now(to, distance):
+    assert f" {distance} " in restore.describe_selection(plan({"want": {"to": to}}).point, to, NOON + 7200)
+
+
 # -- Listing
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from ...host import fs
+from ..patroni import api
 from ..patroni.health import Group
 from ..server.patroni import Patroni
 from ..server.state import PatroniState
@@ -19,10 +20,14 @@ class OperationState:
     # Whether the data directory has files, and whether it is a symbolic link.
     has_files: bool = True
     is_link: bool = False
+    # Only for a check: the running members of all groups, or None if Patroni is not configured.
+    registered: list[api.RegisteredMember] | None = None
 
 
 def observe_member(spec: OperationSpec, patroni: Patroni) -> OperationState:
     state = patroni.server.state
+    if spec.operation == "check" and fs.exists(patroni.spec.config):
+        return OperationState(state.patroni, registered=api.list_registered_members(patroni.spec.config))
     needs_group = spec.operation in ("switchover", "failover", "rebuild") and state.patroni.is_running
     if needs_group and spec.operation == "failover":
         patroni.wait_for_automatic_failover(spec.lost)

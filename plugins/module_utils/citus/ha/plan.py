@@ -33,6 +33,9 @@ def plan_operation(spec: OperationSpec, patroni: PatroniSpec, state: OperationSt
         return _plan_failover(spec, _require_unpaused_group(spec, patroni, state))
     if spec.operation == "rebuild":
         return _plan_rebuild(spec.node.host, _require_unpaused_group(spec, patroni, state).leader, state)
+    if spec.operation == "check":
+        _require_known_members(spec.node.host, patroni, state)
+        return []
     found = state.patroni
     start: list[OperationStep] = (
         [TakeOver()] if patroni.is_primary else [StartStandby(), WaitForClone(), WaitForCandidate()]
@@ -47,6 +50,23 @@ def plan_operation(spec: OperationSpec, patroni: PatroniSpec, state: OperationSt
         "expire": [] if found.is_managed else [WaitForExpiry()],
     }
     return plans[spec.operation]
+
+
+def _require_known_members(host: str, patroni: PatroniSpec, state: OperationState) -> None:
+    """Raise Refused if Patroni could not take over again after the inventory's members have stopped."""
+    if state.registered is None:
+        problem = f"Patroni is not configured on {host}"
+        raise Refused(Finding("CITUS_PATRONI_NOT_RUNNING", problem, "Run cistern.core.citus"))
+    if others := ", ".join(each.member for each in state.registered if each.member not in patroni.hosts):
+        raise Refused(
+            Finding(
+                "CITUS_PATRONI_SCOPE_IN_USE",
+                f"Patroni runs in the scope {patroni.scope} on {others}, which the inventory omits",
+                "List these hosts with citus_node_state: absent, run cistern.core.citus, and then delete them from the "
+                f"inventory. If they cannot be drained, run `systemctl disable --now {patroni.unit}` on them and wait "
+                f"{patroni.settings.ttl} s",
+            )
+        )
 
 
 def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: OperationState) -> Group:

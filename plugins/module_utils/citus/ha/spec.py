@@ -13,7 +13,9 @@ class OperationSpec:
     """The options of the module citus_patroni, which documents them."""
 
     node: ServerSpec
-    operation: Literal["start", "switchover", "failover", "rebuild", "pause", "detach", "stop", "set_aside", "expire"]
+    operation: Literal[
+        "start", "switchover", "failover", "rebuild", "pause", "detach", "stop", "set_aside", "expire", "check"
+    ]
     candidate: str = ""
     lost: str = ""
 

@@ -15,6 +15,7 @@ from ...host.findings import format_all
 from ...host.safety import describe_steps, refuse_unconfirmed_risks
 from ...units.drift import Drift, observe_host
 from .. import catalog, client, cluster, coverage, health
+from ..data_directory import is_mount_point
 from ..nodes.apply import plan_safe_changes
 from ..nodes.observe import observe_nodes, use_current_primaries
 from ..nodes.plan import collect_node_warnings
@@ -90,6 +91,7 @@ def describe_node(server: Server) -> NodeDrift:
         tls=state.tls,
         database=state.database,
         free_bytes=state.free_bytes,
+        is_mount_point=is_mount_point(spec.data_dir),
         has_network_repository=bool(spec.repository_dir) and is_on_network_file_system(spec.repository_dir),
         postgres_uid=read_superuser_uid(),
         awaits_archiving=bool(spec.archive_command and archive_mode and archive_mode.setting == "off"),

@@ -70,6 +70,8 @@ class NodeDrift(Drift):
     tls: CertificateState = field(default_factory=CertificateState)
     database: DatabaseState = field(default_factory=DatabaseState)
     free_bytes: int = 0
+    # Whether the data directory itself is a mount point.
+    is_mount_point: bool = False
     # Whether a `posix` backup repository is on a network file system, where the nodes need the same UID.
     has_network_repository: bool = False
     postgres_uid: int | None = None

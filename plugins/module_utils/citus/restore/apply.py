@@ -10,8 +10,9 @@ from ...host.errors import Failed, Refused
 from ...host.findings import Finding, format_all
 from ...host.programs import BackupJobRunner
 from .. import client
-from .journal import read_journal
-from .node import Restore
+from ..data_directory import is_mount_point
+from .journal import Journal, read_journal
+from .node import Restore, find_previous_data
 from .points import Listing, ListRequest
 from .spec import Disk, RestorePlan, RestoreResult, RestoreSpec
 from .steps import RestoreStep, RollBack, select_step_types
@@ -55,7 +56,8 @@ def describe_failure(error: Exception) -> Finding:
 
 def observe_restore(spec: RestoreSpec, programs: BackupJobRunner) -> RestoreResult:
     """Return the node's restore progress, free disk space, restore points and backups."""
-    result = RestoreResult(journal=read_journal(spec.state), disk=inspect_disk(spec.node.data_dir))
+    journal = read_journal(spec.state)
+    result = RestoreResult(journal=journal, disk=inspect_disk(spec.node.data_dir, journal))
     try:
         listing = programs.run_backup_operation("list", Listing, ListRequest(spec.source))
     except Refused as error:
@@ -63,7 +65,7 @@ def observe_restore(spec: RestoreSpec, programs: BackupJobRunner) -> RestoreResu
     return dataclasses.replace(result, points=listing.points, backups=listing.backups)
 
 
-def inspect_disk(data_dir: str) -> Disk:
+def inspect_disk(data_dir: str, journal: Journal) -> Disk:
     data_dir = data_dir.rstrip("/")
     free = fs.read_free_bytes(os.path.dirname(data_dir)) + fs.measure_tree(f"{data_dir}.restore")
-    return Disk(data_dir, os.path.ismount(data_dir), free)
+    return Disk(data_dir, is_mount_point(data_dir), free, bool(find_previous_data(data_dir, journal)))

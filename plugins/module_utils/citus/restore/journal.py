@@ -13,6 +13,8 @@ from ...host.errors import Refused
 from ...host.findings import Finding
 
 NAME = "journal.json"
+# Raise this when another release of Cistern could misread the journal.
+VERSION = 1
 # This marker file exists while clients are blocked, so that citus.yml does not admit them.
 CLOSED = "restoring"
 
@@ -33,6 +35,9 @@ class Journal:
     tables: dict[str, int] = field(default_factory=dict)
     # The role that the application used before clients were blocked.
     role: str = ""
+    # Whether the replaced data directories form a complete cluster.
+    is_reversible: bool = True
+    version: int = VERSION
 
     @property
     def admits_clients(self) -> bool:
@@ -45,7 +50,12 @@ def read_journal(directory: str) -> Journal:
     path = os.path.join(directory, NAME)
     try:
         with fs.open(path, encoding="utf-8") as file:
-            return records.load(Journal, json.load(file))
+            content = json.load(file)
+        if isinstance(content, dict) and content.get("version", VERSION) != VERSION:
+            problem = f"{path} was written by a release of Cistern whose journal version is not {VERSION}"
+            remedy = "Finish the restore with that release. If it has finished, delete the file"
+            raise Refused(Finding("RESTORE_JOURNAL_INVALID", problem, remedy))
+        return records.load(Journal, content)
     except FileNotFoundError:
         return Journal()
     except ValueError as error:

@@ -16,13 +16,15 @@ from ..password.apply import set_password
 from ..server import startup
 from ..server.spec import format_config_dir, format_log_path, format_unit_name
 from ..spec import SUPERUSER, Connection
-from . import journal
+from . import journal, timeline
 from .journal import Journal
-from .points import FetchRequest, FetchResult, StanzaRequest
+from .points import BEFORE_RESTORE, FetchRequest, FetchResult, NamedPointRequest, StanzaRequest
 from .spec import FORMER, RestorePlan, RestoreSpec
 
 # Timeouts for a cleanly stopped server to start, and for all nodes to reach each other.
 READY_SECONDS, VERIFY_TIMEOUT_SECONDS = 300, 120
+ARCHIVER_FAILS_QUERY = """SELECT count(*) FROM pg_stat_archiver
+    WHERE last_failed_time > coalesce(last_archived_time, '-infinity')"""
 
 
 class Restore:
@@ -64,7 +66,7 @@ class Restore:
         if plan.point == FORMER:
             former = self._find_previous_data_directory()
             self._delete_unused_restored_directory()
-            self._save(Journal("fetched", FORMER, incoming=former))
+            self._save(Journal("fetched", FORMER, incoming=former, is_reversible=plan.is_reversible))
             return
         if not self._is_in_progress():
             self._delete_unused_restored_directory()
@@ -89,7 +91,7 @@ class Restore:
         tables = self.programs.run_backup_operation("fetch", FetchResult, request).tables
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
             fs.rmdir(request.tablespaces)
-        self._save(replace(self.journal, state="fetched", tables=tables))
+        self._save(replace(self.journal, state="fetched", tables=tables, is_reversible=plan.is_reversible))
         self.notes.append(f"restored {len(tables)} tables with {sum(tables.values())} rows")
 
     def _prepare_start(self) -> None:
@@ -107,11 +109,16 @@ class Restore:
 
     def _find_previous_data_directory(self) -> str:
         """Return the path of the data directory that the last restore replaced. Raises Refused if it is gone."""
-        former = self.journal.former or max(fs.glob(f"{glob.escape(self._data)}.before-*"), default="")
-        if not fs.isdir(former):
+        former = find_previous_data(self._data, self.journal)
+        if not former:
             problem = "the data directory from before the last restore does not exist"
             raise Refused(
                 Finding("RESTORE_PREVIOUS_DATA_MISSING", problem, "Set citus_restore_to to a restore point instead")
+            )
+        if self.plan.has_ha and not timeline.read_newest_timeline(self._data):
+            problem = f"{self._data} has no timeline history, so the previous data could reuse an archived timeline"
+            raise Refused(
+                Finding("RESTORE_TIMELINE_UNKNOWN", problem, "Set citus_restore_to to a restore point instead")
             )
         return former
 
@@ -120,6 +127,24 @@ class Restore:
         if self.journal.state in ("fetching", "fetched") and self.journal.point != FORMER:
             for path in filter(None, (self.journal.incoming, self.journal.tablespaces)):
                 fs.rmtree(path, ignore_errors=True)
+
+    def create_point(self) -> None:
+        """Create a restore point of the data that is about to be replaced. This node must be the coordinator.
+
+        A failure is only a warning: a damaged cluster must stay restorable, and the data directories are kept.
+        """
+        request = NamedPointRequest(f"{BEFORE_RESTORE}{format_timestamp_suffix()}")
+        try:
+            with self._connect(self.spec.node.database) as session:
+                reason = explain_why_point_would_fail(session)
+            if not reason:
+                self.programs.run_backup_operation("stanza", JobResult, StanzaRequest())
+                self.notes.append(self.programs.run_backup_operation("point", JobResult, request).message.text)
+                return
+        except (Refused, Failed, client.Error, client.Absent) as error:
+            reason = client.format_error(error) or "the coordinator is not running"
+        problem = f"the current data gets no restore point, and is kept only in the data directories: {reason}"
+        self.notes.append(Finding("RESTORE_POINT_SKIPPED", problem, severity=Severity.WARNING))
 
     def close(self) -> None:
         """Stop PostgreSQL, and install a pg_hba.conf that admits only other Citus nodes after the next start."""
@@ -169,6 +194,10 @@ class Restore:
 
         The password must be set because the restored data contains the old one.
         """
+        if self.plan.has_ha and self.plan.point == FORMER:
+            # Not earlier, because after a rollback the other data directory would take the same timeline.
+            used = timeline.read_newest_timeline(self.journal.former)
+            timeline.skip_timelines(self._data, used, self._connect, self._restart_server)
         with self._connect() as session:
             set_password(session, self.spec.node.roles, self.plan.role or self.journal.role, self.spec.password)
             if self.plan.has_ha:
@@ -216,6 +245,10 @@ class Restore:
 
     # -- Server control
 
+    def _restart_server(self) -> None:
+        systemd.run_systemctl("stop", self._unit)
+        self._start_server()
+
     def _start_server(self) -> None:
         if systemd.read_unit_state(self._unit).active != "active":
             log = format_log_path(self.spec.node.version, self.spec.node.cluster)
@@ -234,6 +267,23 @@ class Restore:
 
     def _connect(self, database: str = "postgres") -> client.Session:
         return client.connect(Connection(database, self.spec.node.port))
+
+
+def find_previous_data(data_dir: str, progress: Journal) -> str:
+    """Return the data directory that the last restore replaced, or "" if it is gone, incomplete or a standby's."""
+    # A restore does not update the journal of a standby.
+    newest = max([progress.former, *fs.glob(f"{glob.escape(data_dir)}.before-[0-9]*T*Z")])
+    if not newest or (newest == progress.former and not progress.is_reversible):
+        return ""
+    return newest if fs.isdir(newest) and not fs.lexists(f"{newest}/standby.signal") else ""
+
+
+def explain_why_point_would_fail(session: client.Session) -> str:
+    """Return why the cluster cannot get a usable restore point, or "". The job would wait long for a failed archive."""
+    if not membership.are_all_nodes_up_with_their_shards(cluster.read_topology(session)):
+        return "a node is down or lacks shards"
+    failing = [reply.address for reply in client.query_all_nodes(session, ARCHIVER_FAILS_QUERY) if reply.result != "0"]
+    return f"WAL archiving fails on {', '.join(failing)}" if failing else ""
 
 
 def find_restored_cluster_problems(session: client.Session) -> list[Finding]:

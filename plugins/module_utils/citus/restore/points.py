@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 
 from ...host.programs import JobResult
+
+# With a timestamp, the name of the restore point that a restore creates of the data that it replaces.
+BEFORE_RESTORE = "before-restore-"
 
 
 @dataclass(frozen=True)
@@ -52,6 +56,17 @@ class RestorePoint:
     sizes: dict[str, NodeSize] = field(default_factory=dict)
     # Whether the operator has confirmed that this backup's smaller size is intended.
     accepted: bool = False
+
+    @property
+    def precedes_restore(self) -> bool:
+        return bool(re.fullmatch(rf"{BEFORE_RESTORE}\d{{8}}T\d{{6}}Z", self.name))
+
+
+@dataclass(frozen=True)
+class NamedPointRequest:
+    """The parameter that a restore passes to the backup operation `point`."""
+
+    name: str
 
 
 @dataclass(frozen=True)

@@ -51,6 +51,8 @@ class RestorePlan:
     admits_clients: bool = False
     # The role that the application used before the restore, if known.
     role: str = ""
+    # Whether citus_restore_to=previous can undo this restore.
+    is_reversible: bool = True
 
 
 @dataclass(frozen=True)
@@ -65,7 +67,7 @@ class HbaFiles:
 class RestoreSpec:
     """The options of the module citus_restore, which documents them."""
 
-    phase: Literal["observe", "fetch", "close", "replace", "verify", "finish"]
+    phase: Literal["observe", "fetch", "point", "close", "replace", "verify", "finish"]
     node: Annotated[RestoreNode, OPAQUE]
     unit: str
     state: FilePath
@@ -86,6 +88,8 @@ class Disk:
     is_mount: bool
     # Bytes, including the copy left by an interrupted restore.
     free: int
+    # Whether the node has the data that it served as a primary before the last restore.
+    has_previous: bool = False
 
 
 @dataclass(frozen=True)

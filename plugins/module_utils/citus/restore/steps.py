@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
@@ -34,6 +34,9 @@ class RestoreState:
     disks: Mapping[str, Disk]
     # By restore point.
     shrunk: Mapping[str, SizeDrop]
+    # The hosts that lack their group's data, and the addresses of the registered workers that the inventory omits.
+    lost: Sequence[str] = ()
+    omitted: Sequence[str] = ()
 
 
 @dataclass(frozen=True)
@@ -94,6 +97,16 @@ class Fetch(RestoreStep):
         target.fetch()
 
 
+class CreatePoint(RestoreStep):
+    code, hazard = "RESTORE_CREATE_POINT", HARMLESS
+
+    def describe(self) -> str:
+        return "create a restore point of the current data if possible"
+
+    def apply(self, target: Restore) -> None:
+        target.create_point()
+
+
 class BlockClients(RestoreStep):
     code = "RESTORE_BLOCK_CLIENTS"
     hazard = Hazard(Effect.BLOCKS_WRITES, "Clients are admitted again after success and after a rollback.")
@@ -115,6 +128,22 @@ class ReplaceData(RestoreStep):
         )
 
     def find_risks(self, spec: object, state: RestoreState) -> Iterator[Risk]:
+        if self.host in state.lost:
+            yield Risk(
+                "RESTORE_NOT_REVERSIBLE",
+                f"This restore cannot be undone, because {self.host} lacks the data of a primary. The other nodes "
+                "also lose their writes since the restore point.",
+                "If the data still exists, mount its volume or start the primary instead.",
+                self.host,
+            )
+        if state.omitted:
+            yield Risk(
+                "RESTORE_NOT_REVERSIBLE",
+                f"This restore cannot be undone, because the inventory omits the workers {', '.join(state.omitted)}.",
+                "List them with citus_node_state: absent, run cistern.core.citus to drain them, and then delete them "
+                "from the inventory.",
+                state.database,
+            )
         drop = state.shrunk.get(self.plan.point)
         if drop and not self.plan.is_resumed:
             option = format_extra_variable("citus_restore_to", drop.earlier)
@@ -164,7 +193,14 @@ class RollBack(RestoreStep):
 def select_step_types(plan: RestorePlan) -> dict[str, type[RestoreStep]]:
     """Return {phase: its step}, in order."""
     fetch = UsePreviousData if plan.point == FORMER else Fetch if plan.label else UseFetchedData
-    return {"fetch": fetch, "close": BlockClients, "replace": ReplaceData, "verify": Verify, "finish": AllowClients}
+    return {
+        "fetch": fetch,
+        "point": CreatePoint,
+        "close": BlockClients,
+        "replace": ReplaceData,
+        "verify": Verify,
+        "finish": AllowClients,
+    }
 
 
 def refuse_unsafe_restore(plans: Mapping[str, RestorePlan], state: RestoreState, confirmed: Iterable[str]) -> None:

@@ -5,11 +5,23 @@
 - name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: ../lock.yml
 
-- name: Find the primaries
+- name: Inspect the nodes and find the primaries
   ansible.builtin.include_tasks:
     file: ../inspect_node.yml
     apply:
       tags: [citus, citus_restore]
+  when: __citus_check.ha or not __citus_restore_status.is_resumed
+  tags: [citus, citus_restore]
+
+- name: Report the selected restore point
+  ansible.builtin.debug:
+    msg: "{{ __citus_restore_status.selection }}"
+  when: __citus_restore_status.selection != ''
+  run_once: true
+  tags: [citus, citus_restore]
+
+- name: Check that Patroni can take over the restored nodes
+  cistern.core.citus_patroni: {operation: check, node: "{{ __citus_server }}"}
   when: __citus_check.ha
   tags: [citus, citus_restore]
 
@@ -19,6 +31,13 @@
     fail_msg: "{{ __citus_restore_status.errors | join('\n') }}\nNothing was changed."
     quiet: true
   run_once: true
+  tags: [citus, citus_restore]
+
+# An interrupted restore has passed these checks, and blocks clients until it is finished.
+- name: Check that the inventory can be applied after the restore
+  ansible.builtin.include_tasks: {file: restore_checks.yml, apply: {tags: [citus, citus_restore]}}
+  vars: {__cistern_operation: citus_restore}
+  when: not __citus_restore_status.is_resumed
   tags: [citus, citus_restore]
 
 - name: Query which PostgreSQL role the application logs in as, unless PostgreSQL is down
@@ -40,12 +59,24 @@
   when: __citus_restore_status.is_target
   tags: [citus, citus_restore]
 
+- name: Create a restore point of the current data
+  cistern.core.citus_restore: {phase: point, restore: "{{ __citus_restore }}"}
+  when: __citus_restore_status.creates_point and __citus_restore_status.problems == []
+  tags: [citus, citus_restore]
+
 - name: Check for a failover during the fetch
   ansible.builtin.include_tasks:
     file: ../inspect_node.yml
     apply:
       tags: [citus, citus_restore]
   when: __citus_check.ha
+  tags: [citus, citus_restore]
+
+- name: Check etcd again, because the fetch can take hours
+  cistern.core.citus_patroni: {operation: check, node: "{{ __citus_server }}"}
+  when:
+    - __citus_check.ha
+    - __citus_restore_status.is_target and __citus_restore_status.problems == []
   tags: [citus, citus_restore]
 
 # The standbys stop first, so that none of them is promoted.
@@ -95,18 +126,27 @@
   when: __citus_restore_status.is_target or __citus_restore_fetched is not skipped
   tags: [citus, citus_restore]
 
-# Patroni cannot take over a primary while etcd lists members of its group.
-- name: Wait until the stopped members have expired in etcd
-  cistern.core.citus_patroni: {operation: expire, node: "{{ __citus_server }}"}
-  when: __citus_check.ha
+- name: Keep the outcome, which later inspections would change
+  ansible.builtin.set_fact:
+    __citus_restore_outcome: "{{ __citus_restore_status }}"
+  tags: [citus, citus_restore]
+
+- name: Report how to undo the restore
+  ansible.builtin.debug:
+    msg: "{{ __citus_restore_outcome.undo }}"
+  when: __citus_restore_outcome.problems == []
+  run_once: true
+  tags: [citus, citus_restore]
+
+- name: Return the nodes to Patroni
+  ansible.builtin.include_tasks: {file: restore_patroni.yml, apply: {tags: [citus, citus_restore]}}
+  when: __citus_check.ha and not ansible_check_mode
   tags: [citus, citus_restore]
 
 - name: Fail if the restore was rolled back
   ansible.builtin.assert:
-    that: __citus_restore_status.problems == []
-    fail_msg: >-
-      [RESTORE_ROLLED_BACK] The restore failed and was rolled back: {{ __citus_restore_status.problems | join('; ') }}.{{
-      ' Run cistern.core.citus to make sure that Patroni and the standbys are running.' if __citus_check.ha else '' }}
+    that: __citus_restore_outcome.problems == []
+    fail_msg: "[RESTORE_ROLLED_BACK] The restore failed and was rolled back: {{ __citus_restore_outcome.problems | join('; ') }}."
     quiet: true
   run_once: true
   tags: [citus, citus_restore]
@@ -120,4 +160,9 @@
   # All roles share this variable, so it has no role prefix.
   vars: {__cistern_operation: citus_restore}  # noqa: var-naming[no-role-prefix]
   when: not ansible_check_mode
+  tags: [citus, citus_restore]
+
+- name: Back up the previous data on its new timeline
+  ansible.builtin.include_tasks: {file: ../cover.yml, apply: {tags: [citus, citus_restore]}}
+  when: __citus_restore_outcome.needs_backup
   tags: [citus, citus_restore]

@@ -1,0 +1,20 @@
+---
+# The proxies admit clients only to a primary under Patroni, so this also follows a rollback, and precedes the role's tasks.
+
+# Patroni cannot take over a primary while etcd lists members of its group.
+- name: Wait until the stopped members have expired in etcd
+  cistern.core.citus_patroni: {operation: expire, node: "{{ __citus_server }}"}
+
+- name: Find the members that have the data
+  ansible.builtin.import_tasks: ../inspect_node.yml
+
+- name: Start Patroni, except in a group that still lacks its data after a rollback
+  when: __citus_restore_outcome.problems == [] or not __citus_restore_status.is_group_lost
+  block:
+    - name: Restart the primaries under Patroni
+      cistern.core.citus_patroni: {operation: start, node: "{{ __citus_server }}"}
+      when: __citus_node.is_primary
+
+    - name: Start the standbys
+      cistern.core.citus_patroni: {operation: start, node: "{{ __citus_server }}"}
+      when: not __citus_node.is_primary
