@@ -83,6 +83,7 @@ drill: setup-test       ## Measure data loss and downtime under faults; updates 
 	@python tests/drill/citus_downtime.py
 	@python tests/drill/citus_ha.py
 	@python tests/drill/citus_ha_application.py
+	@python tests/drill/restore_points.py
 	@python tests/drill/reboot.py
 	@python tests/drill/warming.py
 	@python tests/drill/clients.py

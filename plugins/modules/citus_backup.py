@@ -50,7 +50,7 @@ def main() -> None:
         module.exit_json(changed=True, steps=[CHECK_MODE_STEPS[spec.operation]])
     programs = BackupJobRunner(spec.unit, spec.state, "citus")
     request = (
-        PointRequest(spec.name, [target.strip() for target in spec.confirm]) if spec.name or spec.confirm else None
+        PointRequest(spec.name, [target.strip() for target in spec.confirm]) if spec.operation == "point" else None
     )
     try:
         result = programs.run_backup_operation(spec.operation, CitusBackupResult, request)

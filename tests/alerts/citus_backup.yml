@@ -159,25 +159,25 @@ tests:
       - {eval_time: 30m, alertname: CitusArchiveFailing, exp_alerts: []}
       - {eval_time: 72m, alertname: CitusArchiveFailing, exp_alerts: []}
       - {eval_time: 90m, alertname: CitusArchiveFailing, exp_alerts: []}
-  - name: 'CitusRestorePointStale: fires after 2.5 periods plus 15 minutes'
+  - name: 'CitusRestorePointStale: fires after 2.5 periods plus 5 minutes'
     interval: 1m
     input_series:
       - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x200'}
       - {series: 'cistern_citus_backup_restore_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
     alert_rule_test:
-      - {eval_time: 171m, alertname: CitusRestorePointStale, exp_alerts: []}
-      - eval_time: 172m
+      - {eval_time: 161m, alertname: CitusRestorePointStale, exp_alerts: []}
+      - eval_time: 162m
         alertname: CitusRestorePointStale
         exp_alerts:
           - exp_labels: {deployment: citus, instance: coordinator, job: node, severity: warning}
-            exp_annotations: {values: '<citus><2h 51m 0s>'}
-  - name: 'CitusRestorePointStale: does not fire at exactly 2.5 periods plus 15 minutes'
+            exp_annotations: {values: '<citus><2h 41m 0s>'}
+  - name: 'CitusRestorePointStale: does not fire at exactly 2.5 periods plus 5 minutes'
     interval: 1m
     input_series:
-      - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x166 9960x40'}
+      - {series: 'cistern_citus_backup_restore_point_timestamp_seconds{job="node", instance="coordinator", deployment="citus"}', values: '60x156 9360x50'}
       - {series: 'cistern_citus_backup_restore_point_period_seconds{job="node", instance="coordinator", deployment="citus"}', values: '3600x200'}
     alert_rule_test:
-      - {eval_time: 171m, alertname: CitusRestorePointStale, exp_alerts: []}
+      - {eval_time: 161m, alertname: CitusRestorePointStale, exp_alerts: []}
       - {eval_time: 190m, alertname: CitusRestorePointStale, exp_alerts: []}
   - name: 'CitusRestorePointStale: fires after a day without a restore point'
     interval: 1m

@@ -40,7 +40,7 @@ def run_as_server_user(operation, settings, directory):
     return OPERATIONS[operation].main(current)
 
 
-def run_job(cluster, node, operation, ha=False):
+def run_job(cluster, node, operation, ha=False, **overrides):
     """Run a backup job in a child process, and return its result or raise its exception."""
     settings = {
         "host": node.name,
@@ -58,6 +58,7 @@ def run_job(cluster, node, operation, ha=False):
         "keep": KEEP,
         "pause_workers": False,
         "metrics": "",
+        **overrides,
     }
     if ha:
         settings |= {"ha": True, "nodes": [{**each, "group": group} for group, each in enumerate(settings["nodes"])]}

@@ -88,6 +88,9 @@ class Job(Generic[Config, State]):
             found = json.loads(read_text(self.path("request.json")))
         except FileNotFoundError:
             return None
+        # A timer can start this job between the request for another operation and the start of that operation.
+        if found.pop("operation", self.operation) != self.operation:
+            return None
         fs.unlink(self.path("request.json"))
         self.request_id = found.pop("id", "")
         return found

@@ -45,11 +45,15 @@ def find_size_drop(before: Mapping[str, int], after: Mapping[str, int]) -> SizeD
 
 
 def find_backups_after_size_drop(
-    backups: Sequence[B], compare: Callable[[B, B], SizeDrop | None], get_name: Callable[[B], str]
+    backups: Sequence[B],
+    compare: Callable[[B, B], SizeDrop | None],
+    get_name: Callable[[B], str],
+    window_seconds: float = 0,
 ) -> tuple[dict[str, SizeDrop], set[str]]:
     """Detect backups that are much smaller than an earlier one, and choose the backups to keep for recovery.
 
     `backups` are sorted newest first. `compare(older, newer)` returns None unless the newer backup is much smaller.
+    A backup is compared with the previous one, and with all that are less than `window_seconds` older.
 
     Return ({name of a small backup: its drop}, names to keep). The last large backup and the first and last small ones
     are kept until a week after the last small one. Once the operator accepts a small backup as intended, later backups
@@ -57,10 +61,18 @@ def find_backups_after_size_drop(
     """
     shrunk: dict[str, SizeDrop] = {}
     candidates: list[B] = []
+    recent: list[B] = []
     followers: dict[str, list[B]] = {}
     for backup in reversed(backups):
         larger = []
-        for older in [] if backup.accepted else candidates:
+        if backup.accepted:
+            candidates = []
+            recent = []
+        recent = [each for each in recent if 0 <= backup.at - each.at < window_seconds]
+        if not any(compare(older, backup) for older in candidates):
+            candidates = [older for older in recent if compare(older, backup)][-1:]
+        recent.append(backup)
+        for older in candidates:
             drop = compare(older, backup)
             if drop:
                 larger.append(older)

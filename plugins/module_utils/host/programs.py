@@ -103,7 +103,7 @@ class BackupJobRunner:
         """
         self._remove_state_file(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
-        fields = {**records.dump(request), "id": request_id} if request else {}
+        fields = {**records.dump(request), "id": request_id, "operation": operation} if request else {}
         self.write_file("request.json", json.dumps(fields).encode())
         unit, failure = f"{self._unit}@{operation}.service", None
         # A unit that is stopping cannot be started.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
@@ -21,6 +22,8 @@ from ...module_utils.host.formatting import format_spelling_hint
 LATEST = "latest"
 PREVIOUS = "previous"
 VARIABLE = "citus_restore_to"
+# How many restore points of each kind are printed, such as the newest and the named ones.
+LISTED_POINTS = 10
 
 
 @dataclass(frozen=True)
@@ -314,16 +317,34 @@ def _list_stanzas(point: RestorePoint) -> str:
     return ", ".join(position.stanza for position in point.nodes.values())
 
 
+def _format_points_of_cluster(points: Sequence[RestorePoint], drops: Mapping[str, SizeDrop]) -> list[str]:
+    before_drop = {drop.earlier for drop in drops.values()}
+    kinds = (
+        points,
+        points[-1:],
+        [point for point in points if not point.is_automatic],
+        [point for point in points if point.name in before_drop],
+        [older for newer, older in zip(points, points[1:]) if older.nodes.keys() != newer.nodes.keys()],
+    )
+    shown = {point.name for kind in kinds for point in kind[:LISTED_POINTS]}
+    lines = []
+    for is_shown, group in itertools.groupby(points, lambda point: point.name in shown):
+        if not is_shown:
+            lines.append(f"... {len(list(group))} more, which you can select by time")
+            continue
+        for point in group:
+            line = f"{point.name}  {format_timestamp(point.at)}  {_list_stanzas(point)}"
+            lines.append(f"{line}  shrunk: {drops[point.name]}" if point.name in drops else line)
+    return lines
+
+
 def format_restore_points(repository: Repository) -> list[str]:
-    """Return one line for each usable restore point, newest first."""
+    """Return the lines that list each cluster's usable restore points, newest first."""
     if repository.error:
         return [str(repository.error)]
-    drops = {cluster: _find_size_drops(repository, cluster) for cluster in {each.cluster for each in repository.points}}
+    usable = _select_points_with_backups(repository.points, repository)
     lines = []
-    for point in _select_points_with_backups(repository.points, repository):
-        line, drop = (
-            f"{point.name}  {format_timestamp(point.at)}  {_list_stanzas(point)}",
-            drops[point.cluster].get(point.name),
-        )
-        lines.append(f"{line}  shrunk: {drop}" if drop else line)
+    for cluster in dict.fromkeys(point.cluster for point in usable):
+        points = [point for point in usable if point.cluster == cluster]
+        lines += _format_points_of_cluster(points, _find_size_drops(repository, cluster))
     return lines or [str(Finding("RESTORE_NO_USABLE_POINTS", "no restore point has a base backup for every node"))]

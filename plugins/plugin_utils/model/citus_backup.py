@@ -153,6 +153,8 @@ class BackupModel:
         for operation, description in TIMERS.items():
             name, calendar = f"{prefix}@{operation}.timer", schedules.get(operation, "")
             path, values = f"{UNIT_DIR}/{name}", {"description": description, "calendar": calendar}
+            if operation == "point":
+                values["spread"] = "0"  # A random delay would add to the RPO.
             template = "etc/systemd/system/cistern-citus-backup@.timer.j2"
             files.append(build_file_spec(path, template=template, vars=values, absent=not calendar))
             units.append(Unit(name, [path], absent=not calendar))

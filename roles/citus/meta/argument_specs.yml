@@ -357,9 +357,9 @@ argument_specs:
             type: str
             default: daily
           restore_point:
-            description: Schedule of restore points. The cluster can be restored only to a restore point.
+            description: Schedule of restore points, by default every 5 minutes. The cluster can be restored only to a restore point.
             type: str
-            default: hourly
+            default: '*:0/5'
           verify:
             description:
               - Schedule of test restores, in which each node restores its newest backup to a separate directory and counts the rows. If empty, they

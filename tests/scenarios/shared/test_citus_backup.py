@@ -3,7 +3,7 @@
 import pytest
 import timers
 
-DEFAULTS = {"full": "weekly", "differential": "daily", "restore_point": "hourly", "verify": "weekly"}
+DEFAULTS = {"full": "weekly", "differential": "daily", "restore_point": "*:0/5", "verify": "weekly"}
 TIMERS = {"full": "full", "differential": "differential", "restore_point": "point", "verify": "verify"}
 
 

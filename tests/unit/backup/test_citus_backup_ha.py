@@ -104,7 +104,7 @@ def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrup
         return [{"address": f"10.9.9.{group}", "group": group, **reply} for group in (0, 1)]
 
     with raises(BackupFailed, "BACKUP_POINT_INTERRUPTED") if later != "00000002" else contextlib.nullcontext():
-        record = point.create_restore_point(make_job(tmp_path).config, FakeSession(answer), "noon", 1)
+        record = point.create_restore_point(make_job(tmp_path).config, FakeSession(answer), "noon")
         assert record.nodes == {"0": WalPosition("chat-group0", 2, "0/1"), "1": WalPosition("chat-group1", 2, "0/1")}
 
 

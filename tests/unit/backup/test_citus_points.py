@@ -5,7 +5,7 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes, point
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import listing, nodes, point
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
@@ -31,6 +31,7 @@ class Cluster:
     def __init__(self, *addresses):
         self.nodes = {(address, 5432): group for group, address in enumerate(addresses)}
         self.done, self.waits, self.busy = [], [], 0
+        self.holders = []
 
     def answer(self, statement, parameters=None):
         """Respond to a statement on the coordinator."""
@@ -45,6 +46,8 @@ class Cluster:
         return self.version if "extversion" in statement else f"{TWO} 5432"
 
     def _answer_on_all_nodes(self, command):
+        if nodes.HOLDERS_QUERY in command:
+            return self.holders
         if point.SIZES_QUERY in command:
             return {"bytes": 8192, "shards": 1}
         if point.POSITION_QUERY in command:
@@ -126,13 +129,15 @@ def test_restore_point_is_refused_if_a_node_is_not_in_the_inventory(tmp_path, cl
     assert cluster.done == ["look"]
 
 
-def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_running(tmp_path, cluster):
+def test_saving_a_restore_point_to_the_repository_is_deferred_while_a_backup_is_running(tmp_path, cluster, monkeypatch):
+    monkeypatch.setattr(listing, "open_repository", lambda job, _source: job.pgbackrest)
     locked = Failure("pgbackrest annotate: [050]")
     locked.code = LOCKED
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL), annotate=locked))
     write_request(job, name="noon")
     assert "will be listed" in point.main(job).message.text
     assert [each.name for each in job.load_state().unlisted_points] == ["noon"]
+    assert [each.name for each in listing.main(job).points] == ["noon"]
     job.pgbackrest.fails, job.pgbackrest.calls = {}, []
     assert (
         point.record_restore_points_in_repository(job) is True
@@ -213,9 +218,43 @@ def test_creating_a_restore_point_releases_worker_locks_between_retries(tmp_path
 def test_restore_point_lock_retries_stop_at_the_timeout(monkeypatch, cluster):
     monkeypatch.setattr(nodes, "LOCK_SECONDS", -1)
     cluster.busy = 9
-    with pytest.raises(Busy):
-        nodes.retry_on_lock_timeout(lambda: cluster.answer("SELECT citus_create_restore_point"))
+    with raises(BackupFailed, "BACKUP_POINT_BLOCKED"):
+        nodes.run_between_long_transactions(
+            FakeSession(cluster.answer), lambda: cluster.answer("SELECT citus_create_restore_point"), False
+        )
     assert cluster.done == ["try"]
+
+
+def test_requests_no_lock_during_a_long_transaction(tmp_path, cluster):
+    cluster.holders = [{"transaction": "3/7", "pid": 4711}]
+    with raises(BackupFailed, "BACKUP_POINT_BLOCKED", 4711, ONE):
+        point.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL)), pause_workers=True))
+    assert cluster.done == ["look"]
+
+
+def test_scheduled_point_neither_takes_another_request_nor_replaces_a_due_backup(tmp_path, cluster):
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)), "point")
+    write_request(job, operation="fetch", id="1")
+    point.main(job)
+    assert Path(job.path("request.json")).exists() and job.load_state().point_scope is None
+    write_request(job, operation="point", name="noon")
+    point.main(job)
+    assert job.load_state().point_scope.stanzas == ["db1", "db2"]
+
+
+def test_scheduled_point_is_skipped_during_a_restore(tmp_path, cluster):
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
+    Path(job.path(point.CLOSED)).touch()
+    assert point.main(job).is_skipped and cluster.done == []
+
+
+def test_backup_waits_while_a_restore_point_is_being_recorded(tmp_path, monkeypatch):
+    locked = Failure("pgbackrest backup: [050]")
+    locked.code = LOCKED
+    job = Job(tmp_path, Repository("db1", backup=locked))
+    Clock(monkeypatch).sleep = lambda _seconds: job.pgbackrest.fails.clear()
+    job.call_when_unlocked("backup")
+    assert job.pgbackrest.calls == [("backup",)] * 2
 
 
 def test_unreachable_repository_fails_before_the_restore_point_is_created(tmp_path, cluster):

@@ -169,6 +169,7 @@ def test_backup_job_receives_its_request_and_returns_its_result(unit):
     owner = unit.state.stat()
     assert unit.programs.run_backup_operation("fetch", JobResult, FETCH) == JobResult(LISTED)
     assert unit.started == [("start", "cistern-redis-backup-redis@fetch.service")]
+    assert unit.request.pop("operation") == "fetch"
     assert unit.request.pop("id") and unit.request == records.dump(FETCH) and unit.mode == 0o600
     assert unit.owner == (owner.st_uid, owner.st_gid)
     unit.programs.run_backup_operation("store", JobResult)

@@ -9,6 +9,8 @@ from .. import shrink
 
 # Tolerated clock skew between nodes.
 CLOCK_SKEW_SECONDS = 600
+# A deletion can span several restore points, so each is compared with all those of this period before it.
+SIZE_DROP_WINDOW_SECONDS = 3600
 
 
 def parse_lsn(lsn: str) -> int:
@@ -37,8 +39,12 @@ def find_restore_points_after_size_drop(points: Sequence[RestorePoint]) -> tuple
     restore points to keep so that the data can be recovered).
     """
     return shrink.find_backups_after_size_drop(
-        points, lambda old, new: shrink.find_size_drop(_label_sizes(old), _label_sizes(new)), lambda point: point.name
+        points, compare_sizes, lambda point: point.name, SIZE_DROP_WINDOW_SECONDS
     )
+
+
+def compare_sizes(older: RestorePoint, newer: RestorePoint) -> shrink.SizeDrop | None:
+    return shrink.find_size_drop(_label_sizes(older), _label_sizes(newer))
 
 
 def _label_sizes(point: RestorePoint) -> dict[str, int]:

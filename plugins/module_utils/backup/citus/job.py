@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from ...citus import client
 from ...citus.coverage import Scope
 from ...citus.restore.points import BaseBackup, RestorePoint
 from ...citus.spec import Connection
+from ...host import wait
 from ...host.findings import Finding
 from .. import job
 from ..errors import BackupFailed
-from ..pgbackrest import PgBackRest, Stanza
+from ..pgbackrest import LOCKED, QUERY_TIMEOUT_SECONDS, Failure, PgBackRest, Stanza
 from ..shrink import SizeDrop
 from .spec import CitusJobConfig
 
@@ -39,7 +40,7 @@ class JobState:
     # Unix times of the last successful test restore and of the newest restore point, or 0.
     verified_at: float = 0
     point_created_at: float = 0
-    # The repository and the nodes of that restore point.
+    # The repository and the nodes of the last restore point that a playbook requested.
     point_scope: Scope | None = None
     # Whether this node has been a standby, so that another member may have created the restore points.
     was_standby: bool = False
@@ -66,6 +67,24 @@ class Job(job.Job[CitusJobConfig, JobState]):
     def read_stanza(self) -> Stanza:
         """Return this node's part of the repository, which is empty if its stanza does not exist."""
         return self.pgbackrest.info().get(self.config.stanza, Stanza())
+
+    def annotate(self, label: str, annotations: Iterable[str]) -> bool:
+        """Set key=value annotations of a backup; an empty value removes one. Return False if the stanza is locked."""
+        return self._call_unless_locked("annotate", f"--set={label}", *(f"--annotation={each}" for each in annotations))
+
+    def call_when_unlocked(self, command: str, *options: str) -> None:
+        """Run a pgBackRest command that needs the stanza's lock, which each restore point holds briefly."""
+        if not wait.until(lambda: self._call_unless_locked(command, *options), QUERY_TIMEOUT_SECONDS, 1):
+            self.pgbackrest.call(command, *options)
+
+    def _call_unless_locked(self, command: str, *options: str) -> bool:
+        try:
+            self.pgbackrest.call(command, *options)
+        except Failure as error:
+            if error.code != LOCKED:
+                raise
+            return False
+        return True
 
     @contextlib.contextmanager
     def database(self) -> Iterator[client.Session]:

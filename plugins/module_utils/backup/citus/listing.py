@@ -31,8 +31,12 @@ class _Annotation:
 
 
 def main(job: Job) -> Listing:
-    stanzas = open_repository(job, (job.request(ListRequest) or ListRequest()).source).info()
-    points = list_restore_points(stanzas)
+    source = (job.request(ListRequest) or ListRequest()).source
+    # The repository cannot be annotated during the coordinator's backup, but it has the WAL of these points.
+    unlisted = [] if source else job.load_state().unlisted_points
+    stanzas = open_repository(job, source).info()
+    by_name = {(point.cluster, point.name): point for point in [*unlisted, *list_restore_points(stanzas)]}
+    points = sorted(by_name.values(), key=lambda point: point.at, reverse=True)
     text = f"the backup repository contains {len(points)} restore points"
     backups = {name: stanza.backups for name, stanza in stanzas.items()}
     return Listing(Finding.step("BACKUP_LIST", text), points, backups)

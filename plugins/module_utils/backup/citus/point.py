@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+import math
 import re
 import time
 from collections.abc import Mapping
@@ -15,12 +16,12 @@ from dataclasses import dataclass, replace
 
 from ...citus.client import Session
 from ...citus.coverage import describe_scope
+from ...citus.restore.journal import CLOSED
 from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
 from ...citus.spec import split_endpoint
-from ...host import records, wait
-from ...host.findings import Finding
+from ...host import fs, records, wait
+from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
-from ..pgbackrest import LOCKED, Failure
 from . import metrics, nodes, retention, wal_gap
 from .job import Job, Outcome
 from .listing import PREFIX, format_annotation
@@ -65,35 +66,55 @@ class _Position:
 
 @skip_unless_primary
 def main(job: Job) -> CitusBackupResult:
+    requested = job.request(PointRequest)
+    if not requested and fs.exists(job.path(CLOSED)):
+        # The nodes may have data from different times, or data that will be rolled back.
+        message = Finding("RESTORE_IN_PROGRESS", "skipped, because a restore is unfinished", severity=Severity.NOTE)
+        return CitusBackupResult(message, None, is_skipped=True)
     with job.locked("point.lock"):
-        at, request = time.time(), job.request(PointRequest) or PointRequest()
-        name = request.name or time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime(at))
-        _validate_restore_point_name(job, name)
+        at, request = time.time(), requested or PointRequest()
+        _validate_restore_point_name(job, request.name or _format_automatic_name())
         try:
             if request.name:
                 # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
-                job.update_state(lambda state: replace(state, reserved_names=[*state.reserved_names, name]))
+                job.update_state(lambda state: replace(state, reserved_names=[*state.reserved_names, request.name]))
             with job.database() as session:
-                point = create_restore_point(job.config, session, name, at)
-            if job.config.ha and (gap := wal_gap.find_gap(job, point.nodes.values(), at)):
+                point = create_restore_point(job.config, session, request.name)
+            if job.config.ha and (gap := wal_gap.find_gap(job, point.nodes.values(), point.at)):
                 raise BackupFailed(gap)
             point = replace(point, accepted=job.config.deployment in request.confirm)
             job.update_state(lambda state: replace(state, unlisted_points=[*state.unlisted_points, point]))
             is_listed = record_restore_points_in_repository(job)
             drop = retention.write_restore_points_to_keep(job)
+            if is_listed:
+                retention.thin_restore_points(job)
         except (BackupFailed, OSError):
             metrics.record_result(job, lambda state: replace(state, point=Outcome(False, at)))
             raise
         scope = describe_scope(job.config.shown, (each.stanza for each in point.nodes.values()), map(int, point.nodes))
         metrics.record_result(
             job,
-            lambda state: replace(state, point=Outcome(True, at), point_created_at=at, point_scope=scope, drop=drop),
+            lambda state: replace(
+                state,
+                point=Outcome(True, at),
+                point_created_at=point.at,
+                # A scheduled point may precede a new node's first backup, which the next run must still take.
+                point_scope=scope if requested else state.point_scope,
+                drop=drop,
+            ),
         )
+        # This gives the next point a later time and another name.
+        wait.until(lambda: time.time() > point.at, 1)
+    name = point.name
     text = f"created restore point {name} on {len(point.nodes)} nodes in {time.time() - at:.1f} s"
     if not is_listed:
-        text += "; it will be listed after the running backup finishes"
+        text += "; it will be listed in the repository after the running backup finishes"
     warning = retention.describe_size_drop(job.config.deployment, name, drop) if drop else None
     return CitusBackupResult(Finding.step("BACKUP_CREATE_RESTORE_POINT", text), warning, name)
+
+
+def _format_automatic_name() -> str:
+    return time.strftime("cistern-%Y%m%dT%H%M%SZ", time.gmtime())
 
 
 def _validate_restore_point_name(job: Job, name: str) -> None:
@@ -114,8 +135,8 @@ def _validate_restore_point_name(job: Job, name: str) -> None:
         raise BackupFailed(Finding("BACKUP_POINT_EXISTS", f"restore point {name} already exists; choose another name"))
 
 
-def create_restore_point(config: CitusJobConfig, session: Session, name: str, at: float) -> RestorePoint:
-    """Create the restore point and wait until its WAL is archived."""
+def create_restore_point(config: CitusJobConfig, session: Session, requested_name: str) -> RestorePoint:
+    """Create the restore point and wait until its WAL is archived. An empty name selects an automatic one."""
     session.execute("SET lock_timeout = '2s'")
     before = nodes.query_all_nodes(session, _Position, POSITION_QUERY)
     stanzas = _map_endpoints_to_stanzas(config, before)
@@ -127,7 +148,11 @@ def create_restore_point(config: CitusJobConfig, session: Session, name: str, at
                 "Add the node to the inventory, then run cistern.core.citus",
             )
         )
-    nodes.retry_on_lock_timeout(lambda: _execute_create_restore_point(config, session, name))
+    name = nodes.run_between_long_transactions(
+        session, lambda: _execute_create_restore_point(config, session, requested_name), config.pause_workers
+    )
+    # Round up, so that a restore to a time never includes a later commit.
+    at = math.ceil(time.time())
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
     sizes = nodes.query_all_nodes(session, NodeSize, SIZES_QUERY)
     _wait_until_wal_archived(session, nodes.query_all_nodes(session, str, SWITCH_WAL_QUERY))
@@ -142,7 +167,7 @@ def create_restore_point(config: CitusJobConfig, session: Session, name: str, at
         )
     return RestorePoint(
         name=name,
-        at=round(at),
+        at=at,
         cluster=config.stanza,
         nodes={str(node.group): _parse_position(stanzas[endpoint], node.value) for endpoint, node in before.items()},
         sizes={stanzas[endpoint]: node.value for endpoint, node in sizes.items() if endpoint in before},
@@ -161,9 +186,11 @@ def _map_groups_to_timelines(positions: Mapping[str, NodeValue[_Position]]) -> d
     return {node.group: node.value.timeline for node in positions.values()}
 
 
-def _execute_create_restore_point(config: CitusJobConfig, session: Session, name: str) -> None:
+def _execute_create_restore_point(config: CitusJobConfig, session: Session, requested_name: str) -> str:
+    name = requested_name or _format_automatic_name()
     with nodes.pause_worker_commits(session, config.deployment) if config.pause_workers else contextlib.nullcontext():
-        session.execute("SELECT pg_catalog.citus_create_restore_point(%s)", [name])
+        session.execute(f"{nodes.LIMIT_LOCK_WAIT}; SELECT pg_catalog.citus_create_restore_point(%s)", [name])
+    return name
 
 
 def read_local_position(job: Job) -> WalPosition:
@@ -207,12 +234,7 @@ def record_restore_points_in_repository(job: Job) -> bool:
     full = [backup for backup in job.read_stanza().backups if backup.type == "full"]
     if not points or not full:
         return not points
-    options = [f"--annotation={format_annotation(point)}" for point in points]
-    try:
-        job.pgbackrest.call("annotate", f"--set={full[-1].label}", *options)
-    except Failure as error:
-        if error.code != LOCKED:
-            raise
+    if not job.annotate(full[-1].label, map(format_annotation, points)):
         return False
     job.update_state(lambda state: replace(state, unlisted_points=[]))
     return True

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import os
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from ...citus import client
 from ...citus.restore.points import BaseBackup, RestorePoint
@@ -17,11 +17,13 @@ from ...host import fs, records
 from ...host.findings import Finding, Severity
 from ..shrink import SizeDrop
 from . import listing, nodes
-from .base_backup import find_base_backup, find_restore_points_after_size_drop
+from .base_backup import compare_sizes, find_base_backup, find_restore_points_after_size_drop
 from .job import Job
 from .spec import Retention
 
 REQUIRED_POINTS = "cistern_required_points.json"
+# {age: the interval between the automatic restore points that are kept beyond that age}, in seconds.
+SPACING_BY_AGE = {86400: 3600, 7 * 86400: 86400}
 
 
 def write_restore_points_to_keep(job: Job) -> SizeDrop | None:
@@ -38,6 +40,44 @@ def write_restore_points_to_keep(job: Job) -> SizeDrop | None:
     path = os.path.join(job.config.data_dir, REQUIRED_POINTS)
     fs.write_text(path, json.dumps(records.dump(required)), 0o600, durable=True)
     return shrunk.get(points[0].name)
+
+
+def thin_restore_points(job: Job) -> None:
+    """Remove surplus restore points from the repository. While a backup runs, they are left for a later job."""
+    stanza = job.read_stanza()
+    surplus = select_surplus_points(listing.list_restore_points({job.config.stanza: stanza}))
+    for backup in stanza.backups:
+        if keys := sorted(backup.annotations.keys() & {listing.PREFIX + name for name in surplus}):
+            job.annotate(backup.label, (f"{key}=" for key in keys))
+
+
+def select_surplus_points(points: Sequence[RestorePoint]) -> set[str]:
+    """Return the names of the automatic restore points that are closer together than SPACING_BY_AGE requires.
+
+    `points` are one cluster's, newest first. The last point before a size drop, a failover, a restore or a change of
+    the nodes is never surplus.
+    """
+    shrunk, protected = find_restore_points_after_size_drop(points)
+
+    def describe(point: RestorePoint) -> object:
+        timelines = {group: (each.stanza, each.timeline) for group, each in point.nodes.items()}
+        return timelines, shrunk[point.name].earlier if point.name in shrunk else ""
+
+    protected |= {drop.earlier for drop in shrunk.values()}
+    ordered = list(reversed(points))
+    kept = ordered[:1]
+    surplus = set()
+    for point, following in zip(ordered[1:], ordered[2:]):
+        spacing = max((each for age, each in SPACING_BY_AGE.items() if points[0].at - point.at > age), default=0)
+        is_close = spacing > 0 and point.at // spacing == kept[-1].at // spacing
+        is_wanted = not point.is_automatic or point.accepted or point.name in protected
+        is_uneventful = describe(kept[-1]) == describe(point) == describe(following)
+        # Without the points in between, a slow decline would look like a sharp drop.
+        if is_close and is_uneventful and not is_wanted and not compare_sizes(kept[-1], following):
+            surplus.add(point.name)
+        else:
+            kept.append(point)
+    return surplus
 
 
 def describe_size_drop(database: str, point: str, drop: SizeDrop) -> Finding:
@@ -61,7 +101,7 @@ def expire_old_backups(job: Job) -> Finding | None:
         problem = "old backups are not deleted until the coordinator has published the list of restore points to keep"
         return Finding("BACKUP_EXPIRY_DEFERRED", problem, severity=Severity.WARNING)
     options = build_retention_options(job.config.keep, job.read_stanza().backups, required, job.config.stanza)
-    job.pgbackrest.call("expire", *options)
+    job.call_when_unlocked("expire", *options)
     return None
 
 

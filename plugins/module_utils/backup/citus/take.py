@@ -33,7 +33,7 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
                 # A differential backup could expire first, and leave later restore points with a base before the gap.
                 backup_type = "full"
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
-            job.pgbackrest.call("backup", f"--type={backup_type}", "--no-expire-auto")
+            job.call_when_unlocked("backup", f"--type={backup_type}", "--no-expire-auto")
         if job.config.coordinates:
             with job.locked("point.lock"):
                 point.record_restore_points_in_repository(job)

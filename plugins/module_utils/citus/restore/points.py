@@ -47,6 +47,7 @@ class NodeSize:
 @dataclass(frozen=True)
 class RestorePoint:
     name: str
+    # The Unix time by which all nodes had written it.
     at: float
     # The coordinator's stanza, which identifies the cluster.
     cluster: str
@@ -56,6 +57,11 @@ class RestorePoint:
     sizes: dict[str, NodeSize] = field(default_factory=dict)
     # Whether the operator has confirmed that this backup's smaller size is intended.
     accepted: bool = False
+
+    @property
+    def is_automatic(self) -> bool:
+        """Whether the point was created without a name."""
+        return bool(re.fullmatch(r"cistern-\d{8}T\d{6}Z", self.name))
 
     @property
     def precedes_restore(self) -> bool:

@@ -56,11 +56,11 @@ groups:
             {{ .Value | humanizeDuration }}.{{ else }}The archive checks are failing.{{ end }} New changes cannot be restored, and the disk
             fills until PostgreSQL stops.
           runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/CitusArchiveFailing.md
-      # Nodes may need 15 minutes to archive the WAL for a restore point. Without any restore point, count from the first report.
+      # Nodes are allowed 5 minutes to archive the WAL for a restore point. Without any restore point, count from the first report.
       - alert: CitusRestorePointStale
         expr: >-
           time() - (cistern_citus_backup_restore_point_timestamp_seconds > 0)
-          > cistern_citus_backup_restore_point_period_seconds * on () group_left () cistern:threshold:backup_periods + 900
+          > cistern_citus_backup_restore_point_period_seconds * on () group_left () cistern:threshold:backup_periods + 300
           or (cistern_citus_backup_restore_point_timestamp_seconds == 0 and cistern_citus_backup_restore_point_timestamp_seconds offset 1d)
         for: 5m
         labels: {severity: warning}
