@@ -14,7 +14,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import database
 from doctor_evidence import build_diagnosis, make_unit_state
 from local_citus import DATABASE, LocalCitus, create_node_template
-from local_citus_backups import enable_archiving, repository_of, run_job
+from local_citus_backups import create_point, enable_archiving, repository_of, run_job
 
 
 @pytest.fixture
@@ -61,7 +61,7 @@ def assert_backup_closes_the_gap(cluster):
     for node in cluster.nodes:
         run_job(cluster, node, "differential")
     assert is_due(cluster), "a rerun must complete an interrupted run"
-    run_job(cluster, cluster.coordinator, "point")
+    create_point(cluster, name="")
     assert (is_due(cluster), is_reported(cluster), is_restorable(cluster)) == (False, False, True)
 
 

@@ -94,10 +94,14 @@ def test_promoted_coordinator_reports_the_restore_points_created_by_the_previous
 def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrupts_its_creation(tmp_path, later):
     timelines = iter(["00000002", later])
 
-    def answer(_statement, parameters):
+    def answer(statement, parameters):
+        if "extversion" in statement:
+            return "13.2-1"
         command, value = parameters[0] if parameters else "", ""
         if point.POSITION_QUERY in command:
             value = {"timeline": next(timelines), "lsn": "0/1", "history": ""}
+        elif nodes.HOLDERS_QUERY in command:
+            value = []
         elif point.SIZES_QUERY in command:
             value = {"bytes": 0, "shards": 0}
         reply = {"port": 5432, "success": True, "result": json.dumps(value)}

@@ -203,6 +203,7 @@ def test_failure_to_resume_backups_does_not_fail_the_restore(module, phases):
         ({"operation": "full"}, None),
         ({"operation": "differential", "name": ""}, None),
         ({"operation": "point", "name": "noon"}, PointRequest("noon")),
+        ({"operation": "point"}, PointRequest()),
     ],
 )
 def test_backup_module_starts_requested_job(module, programs, options, request_of_it):
