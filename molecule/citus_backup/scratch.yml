@@ -12,6 +12,7 @@ all:
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
+        citus_user: scratch_app
         citus_password: throw-away-6-of-another-environment
         citus_client_networks: [10.213.14.0/24]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-scratch"

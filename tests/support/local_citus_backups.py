@@ -8,6 +8,7 @@ from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
+    fetch,
     job,
     listing,
     point,
@@ -24,7 +25,15 @@ from citus_specs import build_node
 from local_citus import DATABASE
 from local_postgres import OS_USER
 
-OPERATIONS = {"stanza": stanza, "full": take, "differential": take, "point": point, "verify": verify, "list": listing}
+OPERATIONS = {
+    "stanza": stanza,
+    "full": take,
+    "differential": take,
+    "point": point,
+    "verify": verify,
+    "list": listing,
+    "fetch": fetch,
+}
 KEEP = {"full": 1}
 
 
@@ -35,6 +44,7 @@ def run_as_server_user(operation, settings, directory):
     job.Connection = functools.partial(Connection, socket_dir=directory, user=OS_USER.pw_name)
     temporary_postgres.Connection = functools.partial(Connection, user=OS_USER.pw_name)
     temporary_postgres.SUPERUSER = OS_USER.pw_name
+    listing.SOURCE = os.path.join(directory, "source")
     current = job.Job(records.load(CitusJobConfig, settings), directory, directory)
     current.operation = operation
     return OPERATIONS[operation].main(current)

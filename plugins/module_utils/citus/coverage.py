@@ -1,4 +1,4 @@
-"""Detect that a cluster's nodes or backup repository have changed since its last restore point. Read-only.
+"""Detect that a cluster's nodes, data or backup repository have been replaced since its last restore point.
 
 This reads the files of the backup jobs instead of the repository, which may be slow or unreachable.
 """
@@ -6,12 +6,16 @@ This reads the files of the backup jobs instead of the repository, which may be 
 from __future__ import annotations
 
 import json
+import os
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from ..host import files, fs, records
 from ..host.records import FilePath
 from .state import Metadata
+
+# This file is in the jobs' state directory from the restore of another cluster's data until the node's next backup.
+BACKUP_DUE = "backup-due"
 
 
 @dataclass(frozen=True)
@@ -53,11 +57,17 @@ def describe_scope(repository: str, stanzas: Iterable[str], groups: Iterable[int
     return Scope(repository, sorted({*stanzas}), sorted({*groups}))
 
 
+def request_backup(state_dir: str) -> None:
+    fs.write_text(os.path.join(state_dir, BACKUP_DUE), "", 0o600, durable=True)
+
+
 def is_backup_due(spec: CoverageSpec, metadata: Metadata | None) -> bool:
     """Whether this primary's cluster needs a backup and a restore point once a run has applied the inventory.
 
     `metadata` is the node's own, or None if its server is stopped.
     """
+    if fs.exists(os.path.join(os.path.dirname(spec.state_file), BACKUP_DUE)):
+        return True
     job = _read_job_file(spec.job_file)
     installed = {records.load(_Stanza, each, ignore_unknown=True).stanza for each in job.nodes}
     if (job.shown, installed) != (spec.repository, {*spec.stanzas}) or (metadata and metadata.has_never_joined):

@@ -43,7 +43,8 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
     if {*spec.users} - {*state.users} or any(path.startswith(USERS) for path in paths):
         steps.append(CreateUsers())
     paths += obsolete
-    if any(path.startswith(UNITS) for path in paths) or any(unit.needs_daemon_reload for unit in state.units.values()):
+    has_new_units = any(path.startswith((UNITS, "/run/systemd/system/")) for path in paths)
+    if has_new_units or any(unit.needs_daemon_reload for unit in state.units.values()):
         steps.append(ReloadSystemd())
     # Removing a file counts as a change to its directory.
     paths += [os.path.dirname(path) for path in obsolete]

@@ -124,6 +124,25 @@ def validate_backup(node: Node) -> Iterator[Finding]:
     yield from (error.about(node.declared.locate("citus_backup")) for error in errors)
 
 
+def validate_restore_source(source: Backup, node: Node) -> Iterator[Finding]:
+    """Yield the reasons why a node cannot restore from the repository of citus_restore_backup."""
+    variable = "citus_restore_backup"
+    yield from (error.about(variable) for error in _validate_repository(source.repository, node.data_dir))
+    if node.backup and source.repository and _identify_repository(source) == _identify_repository(node.backup):
+        yield Finding(
+            "RESTORE_SOURCE_IS_OWN_REPOSITORY",
+            f"citus_backup also uses {describe_repository(source)}, so the copy would write to the source's repository",
+            "Change or remove citus_backup and run cistern.core.citus. To restore from this cluster's own repository, "
+            f"omit {variable}",
+            variable,
+        )
+
+
+def _identify_repository(backup: Backup) -> list[object]:
+    servers = ("s3-endpoint", "azure-account", "storage-host", "storage-port", "sftp-host-port")
+    return [describe_repository(backup).rstrip("/"), *map(backup.repository.get, servers)]
+
+
 def find_backup_warnings(node: Node, reports: Mapping[str, NodeDrift]) -> Iterator[Finding]:
     """Yield the problems of a `posix` repository on the inspected hosts."""
     if not node.backup or not (path := get_local_directory(node.backup)):

@@ -37,6 +37,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "backup_error": lambda variables: str(ServerModel(variables).backup.check_prerequisites() or ""),
     "restore_errors": lambda variables: format_all(RestoreModel(variables).check_prerequisites()),
     "restore": lambda variables: RestoreModel(variables).build_restore_spec(),
+    "restore_units": lambda variables: RestoreModel(variables).build_units_spec(),
     "restore_status": lambda variables: RestoreModel(variables).describe_status(),
     "rotation_error": lambda variables: str(RotationModel(variables).check_prerequisites() or ""),
     "rotation": lambda variables: RotationModel(variables).plan_rotation(),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import posixpath
 import re
 
@@ -169,6 +170,26 @@ class BackupModel:
             checks=checks,
         )
 
+    def build_restore_units_spec(self, source: Backup) -> UnitsSpec:
+        """Return the service with which a node without citus_backup reads `source`.
+
+        Its files are in /run, where provisioning ignores them. A backup service in /etc takes precedence.
+        """
+        job_path = f"/run/{self.node.backup_unit}.json"
+        values = {
+            **self._build_service_values(source),
+            "job": dataclasses.replace(self._build_job_config(source), config="", metrics=""),
+            "job_path": job_path,
+            **dict.fromkeys(("metrics_dir", "repository_dir", "spool_dir"), ""),
+        }
+        unit_path = f"/run/systemd/system/{self.node.backup_unit}@.service"
+        files = [
+            build_file_spec(self.node.backup_state_dir, "0700", "postgres"),
+            build_file_spec(job_path, template="etc/cistern/citus-backup.json.j2", vars=values),
+            build_file_spec(unit_path, template="etc/systemd/system/cistern-citus-backup@.service.j2", vars=values),
+        ]
+        return UnitsSpec(files=[*files, *build_python_package_file_specs(PROGRAM_DIR, "backup")])
+
     def check_prerequisites(self) -> Finding | None:
         """Return the reason why citus_backup.yml cannot run."""
         variables = self.cluster.variables
@@ -205,17 +226,20 @@ class BackupModel:
         if not self.settings:
             # The WAL archive gets a gap, so the recorded restore point must not count if backups are enabled again.
             return [build_file_spec(path, absent=True) for path in (self._state_path, *templates)]
-        values = {
-            "job": self._build_job_config(self.settings),
+        values = self._build_service_values(self.settings)
+        return [build_file_spec(path, template=template, vars=values) for path, template in templates.items()]
+
+    def _build_service_values(self, settings: Backup) -> dict[str, object]:
+        return {
+            "job": self._build_job_config(settings),
             "server_unit": self.node.unit,
             "job_path": self._job_path,
             "state_dir": self.node.backup_state_dir.removeprefix("/var/lib/"),
             "metrics_dir": METRICS_DIR if self.cluster.is_monitored else "",
-            "repository_dir": backup.get_local_directory(self.settings),
-            "spool_dir": backup.get_spool_directory(self.settings),
+            "repository_dir": backup.get_local_directory(settings),
+            "spool_dir": backup.get_spool_directory(settings),
             "data_parent_dir": posixpath.dirname(self.node.data_dir.rstrip("/")),
         }
-        return [build_file_spec(path, template=template, vars=values) for path, template in templates.items()]
 
     def _list_metrics_files(self) -> list[FileTemplate]:
         if not (self.settings and self.cluster.is_monitored):

@@ -12,6 +12,7 @@ from ...module_utils.citus.password.spec import PasswordResult
 from ...module_utils.citus.restore.journal import Journal
 from ...module_utils.citus.restore.spec import HbaFiles, RestoreNode, RestorePlan, RestoreResult, RestoreSpec
 from ...module_utils.host.findings import Finding, format_all
+from ...module_utils.units.spec import UnitsSpec
 from ..app_env.delivery import check_env_files_are_deployed
 from ..citus import backup, restore, spec
 from ..citus.spec import Backup, Retention
@@ -156,9 +157,11 @@ class RestoreModel(ServerModel):
         if self.variables.get("cistern_target") != self.node.database:
             problem = f"must be the cluster's database, {self.node.database}"
             yield Finding("RESTORE_TARGET_INVALID", problem, subject="cistern_target")
-        if not self.node.backup:
-            problem = "must be set, because it installs the restore programs"
-            yield Finding("BACKUP_NOT_CONFIGURED", problem, subject="citus_backup")
+        if self.source:
+            yield from backup.validate_restore_source(self.source, self.node)
+        elif not self.node.backup and self.requested_point != restore.PREVIOUS:
+            remedy = "To restore another cluster's backup, set citus_restore_backup"
+            yield Finding("BACKUP_NOT_CONFIGURED", "is not set", remedy, "citus_backup")
         if self.has_nodes_excluded_by_limit:
             yield Finding("RESTORE_LIMIT_NOT_ALLOWED", "a restore must include all nodes", "Remove --limit", "--limit")
         required = {"repository": self.source.repository, "password": self.source.password} if self.source else {}
@@ -197,7 +200,15 @@ class RestoreModel(ServerModel):
         return RestoreSpec(
             phase="observe",
             node=RestoreNode(
-                node.postgresql_version, node.cluster, node.data_dir, node.port, node.database, node.roles, node.locale
+                node.postgresql_version,
+                node.cluster,
+                node.data_dir,
+                node.port,
+                node.database,
+                node.roles,
+                node.locale,
+                is_backed_up=self.is_backed_up,
+                source_dir=backup.get_local_directory(self.source) if self.source else "",
             ),
             password=node.password,
             unit=node.backup_unit,
@@ -282,6 +293,10 @@ class RestoreModel(ServerModel):
         names = [*(result.role for result in results if result), *(journal.role for journal in self.journals.values())]
         return next(filter(None, names), "")
 
+    def build_units_spec(self) -> UnitsSpec:
+        """Return the service that reads citus_restore_backup on a node without citus_backup."""
+        return self.backup.build_restore_units_spec(self.source) if self.source else UnitsSpec(files=[])
+
     def _render_source_files(self, source: Backup) -> dict[str, str]:
         """Return the pgBackRest configuration, SSH key and known_hosts for restoring another cluster's backup.
 
@@ -289,7 +304,9 @@ class RestoreModel(ServerModel):
         the newline as a secret and mask every newline in its output.
         """
         # The repository is only read, so it has no retention.
-        unlimited = dataclasses.replace(source, keep=Retention())
+        # The source's spool directory is outside the sandbox, or in use by the source on a shared machine.
+        options = {**source.options, "archive-async": False, "spool-path": "/tmp/source/spool"}
+        unlimited = dataclasses.replace(source, keep=Retention(), options=options)
         return {
             "conf": backup.render_pgbackrest_config(unlimited, self.node, SOURCE_PATHS),
             "ssh-key": f"{source.ssh_key}\n" if source.ssh_key else "",

@@ -494,6 +494,7 @@ argument_specs:
       citus_restore_backup:
         description:
           - The C(citus_backup) value of another environment, to restore from that environment's repository.
+          - The restored data gets this cluster's database name, user and passwords. This cluster needs no C(citus_backup).
           - B(Operation argument:) applies to one run.
         type: dict
         default: {}

@@ -155,6 +155,8 @@ def test_cluster_restored_in_another_environment_never_contacts_the_source(backe
             assert "counter packets 0 bytes 0" in run_nft(node, "list", "table", "inet", "seen")
     assert chat_tables.checksum_messages(copy) == backed_up
     assert scratch_playbook.run(name="citus").changed == 0
+    restore(scratch_playbook)
+    assert chat_tables.checksum_messages(copy) == backed_up
 
 
 def test_missing_wal_aborts_the_restore_before_any_downtime_begins(

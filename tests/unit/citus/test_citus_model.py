@@ -201,7 +201,7 @@ def test_restore_errors_are_prefixed_with_their_host():
 
 def test_reports_all_errors_of_a_restore_request():
     errors = derive("restore_errors", ansible_play_hosts_all=["db1"], citus_restore_backup={"password": "x"})
-    codes = ["[RESTORE_TARGET_INVALID]", "[BACKUP_NOT_CONFIGURED]", "[RESTORE_LIMIT_NOT_ALLOWED]", "[VAR_MISSING]"]
+    codes = ["[RESTORE_TARGET_INVALID]", "[RESTORE_LIMIT_NOT_ALLOWED]", "[VAR_MISSING]"]
     assert [error.split()[0] for error in errors] == codes
 
 

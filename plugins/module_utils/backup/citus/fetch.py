@@ -12,6 +12,7 @@ from ...host import fs
 from ...host.findings import Finding
 from ..errors import BackupFailed
 from ..pgbackrest import PgBackRest
+from . import foreign
 from .job import Job
 from .listing import open_repository
 from .temporary_postgres import RestoredData, TemporaryServer
@@ -44,13 +45,18 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
     options += ["--delta"] if _prepare_restore_directory(directory) else []
     pgbackrest.call("restore", *options)
     joins_group = config.ha and bool(request.addresses)
-    reserved = _reserve_archived_timelines(job, request) if joins_group else contextlib.nullcontext()
+    may_reuse_timeline = bool(config.config) and (joins_group or bool(request.source))
+    reserved = _reserve_archived_timelines(job, request) if may_reuse_timeline else contextlib.nullcontext()
     try:
         with reserved, TemporaryServer(directory, config.binaries, job.path("trial"), config.deployment) as trial:
+            database = foreign.rename_database(trial, config.deployment) if request.roles else config.deployment
             if request.locale:
                 _check_locale(trial.read_locale(), request.locale)
             restored = trial.inspect_data()
             _check_restored_node(restored, request.group)
+            is_foreign = bool(request.source) or database != config.deployment
+            if request.roles and (is_foreign or not foreign.has_role(trial, request.roles[0])):
+                foreign.take_over(trial, database, request.roles)
             if request.addresses:
                 trial.reconfigure_restored_node(request.addresses)
             if joins_group:
@@ -70,8 +76,8 @@ def _reserve_archived_timelines(job: Job, request: FetchRequest) -> Iterator[Non
     """Create empty timeline history files during recovery, so that PostgreSQL does not reuse an archived timeline ID.
 
     PostgreSQL takes the first ID that has no history file in pg_wal or in the pgBackRest stanza being restored
-    (findNewestTimeLine). A backup from before high availability was enabled is in another stanza than the one that the
-    node archives to now, so PostgreSQL would not see the IDs that are in use there.
+    (findNewestTimeLine). A backup of another cluster, or from before high availability was enabled, is in another
+    stanza than the one that the node archives to now, so PostgreSQL would not see the IDs that are in use there.
     """
     newest = max((int(segment[:8], 16) for segment in job.read_stanza().newest_segments), default=0)
     names = (f"{timeline:08X}.history" for timeline in range(request.timeline + 1, newest + 1))

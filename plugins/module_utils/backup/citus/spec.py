@@ -40,7 +40,7 @@ class CitusJobConfig(JobConfig):
 
     host: str
     stanza: str
-    # Path of pgBackRest's configuration file.
+    # Path of pgBackRest's configuration file, or "" if the node has no repository and only restores.
     config: str
     data_dir: str
     # PostgreSQL's bin directory.

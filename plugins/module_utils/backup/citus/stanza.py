@@ -5,6 +5,7 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
+from ...citus.coverage import request_backup
 from ...citus.restore.points import StanzaRequest
 from ...host.findings import Finding, Severity
 from ..errors import BackupFailed, NotReachable, OtherCluster
@@ -48,6 +49,7 @@ def _ensure_stanza(job: Job, upgrade: bool) -> None:
                     f"postgres pgbackrest --config={config} --stanza={stanza} stanza-upgrade",
                 )
             ) from error
+        request_backup(job.state_dir)
         job.pgbackrest.call("stanza-upgrade")
     except Failure as error:
         if error.code != LOCKED:  # A running backup holds the lock, so the stanza exists.

@@ -5,6 +5,8 @@ from __future__ import annotations
 import time
 from dataclasses import replace
 
+from ...citus.coverage import BACKUP_DUE
+from ...host import fs
 from ...host.findings import Finding
 from ..errors import BackupFailed, Damaged, NotReachable
 from . import metrics, nodes, point, retention, wal_gap
@@ -34,6 +36,7 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
                 backup_type = "full"
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
             job.call_when_unlocked("backup", f"--type={backup_type}", "--no-expire-auto")
+        fs.unlink(job.path(BACKUP_DUE), missing_ok=True)
         if job.config.coordinates:
             with job.locked("point.lock"):
                 point.record_restore_points_in_repository(job)

@@ -11,6 +11,7 @@ from ...host.findings import Finding, format_all
 from ...host.programs import BackupJobRunner
 from .. import client
 from ..data_directory import is_mount_point
+from ..spec import SUPERUSER
 from .journal import Journal, read_journal
 from .node import Restore, find_previous_data
 from .points import Listing, ListRequest
@@ -59,10 +60,23 @@ def observe_restore(spec: RestoreSpec, programs: BackupJobRunner) -> RestoreResu
     journal = read_journal(spec.state)
     result = RestoreResult(journal=journal, disk=inspect_disk(spec.node.data_dir, journal))
     try:
+        if spec.node.source_dir:
+            _require_readable_repository(spec.node.source_dir)
         listing = programs.run_backup_operation("list", Listing, ListRequest(spec.source))
     except Refused as error:
         return dataclasses.replace(result, repository_error=Finding.from_error("BACKUP_FAILED", error))
     return dataclasses.replace(result, points=listing.points, backups=listing.backups)
+
+
+def _require_readable_repository(directory: str) -> None:
+    """pgBackRest would report a missing directory as an empty repository."""
+    try:
+        with fs.as_user(SUPERUSER):
+            fs.listdir(os.path.join(directory, "backup"))
+    except OSError as error:
+        problem = f"the user {SUPERUSER} cannot read the repository {directory} of citus_restore_backup: {error}"
+        remedy = "Mount or copy it to that path on every node, and make it readable for that user"
+        raise Refused(Finding("RESTORE_SOURCE_UNREADABLE", problem, remedy)) from error
 
 
 def inspect_disk(data_dir: str, journal: Journal) -> Disk:

@@ -10,7 +10,7 @@ from ...host import files, fs, systemd, wait
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity
 from ...host.programs import BackupJobRunner, JobResult
-from .. import client, cluster, membership
+from .. import client, cluster, coverage, membership
 from ..data_directory import format_timestamp_suffix
 from ..password.apply import set_password
 from ..server import startup
@@ -83,6 +83,7 @@ class Restore:
             group=plan.group,
             addresses=plan.addresses,
             locale=self.spec.node.locale,
+            roles=self.spec.node.roles,
             source=self.spec.source,
         )
         for path in (request.directory, request.tablespaces):
@@ -206,9 +207,13 @@ class Restore:
         files.write_managed_file(self.spec.hba.open)
         with self._connect() as session:
             session.execute("SELECT pg_catalog.pg_reload_conf()")
+        if self.spec.source and self.spec.node.is_backed_up:
+            coverage.request_backup(self.programs.state)
         self._save(replace(self.journal, state="done", role=""))
         if self.journal.former:
             self.notes.append(f"the previous data is kept in {self.journal.former} until you delete it")
+        if not self.spec.node.is_backed_up:
+            return
         try:
             self.programs.run_backup_operation("stanza", JobResult, StanzaRequest(upgrade=True))
         except Refused as error:

@@ -109,6 +109,8 @@ class FetchRequest:
     addresses: dict[str, tuple[str, int]] = field(default_factory=dict)
     # The locale that the restored database must have. "" accepts any.
     locale: str = ""
+    # The names that the application's login roles must have. A test restore renames nothing.
+    roles: list[str] = field(default_factory=list)
     source: dict[str, str] = field(default_factory=dict, repr=False)
 
 

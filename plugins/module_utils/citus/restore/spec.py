@@ -26,6 +26,10 @@ class RestoreNode:
     roles: list[str]
     # The locale that the restored database must have. "" accepts any.
     locale: str = ""
+    # Whether citus_backup is set.
+    is_backed_up: bool = True
+    # The directory of a citus_restore_backup of type posix.
+    source_dir: str = ""
 
 
 @dataclass(frozen=True)

@@ -3,6 +3,11 @@
   ansible.builtin.import_tasks: ../reach.yml
   vars: {__cistern_operation: citus_restore}
 
+- name: Install the restore tools in a cluster without backups
+  ansible.builtin.include_tasks: {file: ../restore_tools.yml, apply: {tags: [citus, citus_restore]}}
+  when: not __citus_node.is_backed_up
+  tags: [citus, citus_restore]
+
 - name: Inspect the repository and any interrupted restore
   cistern.core.citus_restore:
     phase: observe

@@ -1,0 +1,79 @@
+"""Adapt the restored data of another cluster to this one, in the temporary server.
+
+Citus is not loaded there, so each statement affects one node. Privileges and the Citus metadata refer to roles and
+databases by OID, and therefore survive a rename.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ...citus import client
+from ...citus.password.spec import derive_role_names
+from ...host.findings import Finding
+from ..errors import BackupFailed
+from .temporary_postgres import TemporaryServer
+
+DATABASES = "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn"
+ROLES = "SELECT rolname, rolsuper FROM pg_catalog.pg_roles"
+OWNER = "SELECT pg_catalog.pg_get_userbyid(datdba) FROM pg_catalog.pg_database WHERE datname = current_database()"
+
+
+def rename_database(server: TemporaryServer, wanted: str) -> str:
+    """Rename the only Citus database, unless `wanted` exists, and return its former name. Raises BackupFailed."""
+    with server.database("postgres") as session:
+        names = session.fetch_column(str, DATABASES)
+        if wanted in names:
+            return wanted
+        found = [name for name in names if name != "postgres" and _has_citus(server, name)]
+        if len(found) != 1:
+            problem = f"the backup has no database {wanted}, and its Citus databases are {found!r}"
+            remedy = "Restore it to a cluster that has the same citus_database as the source"
+            raise BackupFailed(Finding("RESTORE_DATABASE_AMBIGUOUS", problem, remedy))
+        quote = session.quote_identifier
+        session.execute(f"ALTER DATABASE {quote(found[0])} RENAME TO {quote(wanted)}")
+    return found[0]
+
+
+def _has_citus(server: TemporaryServer, database: str) -> bool:
+    with server.database(database) as session:
+        return client.read_citus_version(session) is not None
+
+
+def has_role(server: TemporaryServer, name: str) -> bool:
+    with server.database("postgres") as session:
+        return name in session.fetch_mapping(bool, ROLES)
+
+
+def take_over(server: TemporaryServer, former_database: str, roles: Sequence[str]) -> None:
+    """Rename the application's roles to `roles`, and remove the source's passwords, settings and standbys."""
+    with server.database() as session:
+        # Disables triggers, which would load the libraries of Citus and pg_cron.
+        session.execute("SET session_replication_role = replica")
+        former_roles = derive_role_names(session.fetch_value(str, OWNER))
+        if former_roles[0] != roles[0]:
+            _rename_roles(session, former_roles, roles)
+        for name in session.fetch_column(str, "SELECT rolname FROM pg_catalog.pg_authid WHERE rolpassword IS NOT NULL"):
+            session.execute(f"ALTER ROLE {session.quote_identifier(name)} PASSWORD NULL")
+        # The source's settings would override the inventory, and could archive WAL to the source's repository.
+        session.execute("ALTER SYSTEM RESET ALL")
+        session.execute("DELETE FROM pg_catalog.pg_dist_node WHERE noderole = 'secondary'")
+        if session.fetch_optional(bool, "SELECT true FROM pg_catalog.pg_extension WHERE extname = 'pg_cron'"):
+            session.execute("UPDATE cron.job SET database = current_database() WHERE database = %s", [former_database])
+            for old, new in zip(former_roles, roles):
+                session.execute("UPDATE cron.job SET username = %s WHERE username = %s", [new, old])
+
+
+def _rename_roles(session: client.Session, former: Sequence[str], wanted: Sequence[str]) -> None:
+    is_superuser = session.fetch_mapping(bool, ROLES)
+    obstacles = [f"the backup already has a role {name}" for name in wanted if name in is_superuser]
+    obstacles += [f"{name!r} is a superuser" for name in former if is_superuser.get(name)]
+    if obstacles:
+        problem = f"cannot rename the database's owner {former[0]!r} to citus_user ({wanted[0]}): {obstacles[0]}"
+        remedy = "Restore it to a cluster that has the same citus_user as the source"
+        raise BackupFailed(Finding("RESTORE_ROLE_CONFLICT", problem, remedy))
+    quote = session.quote_identifier
+    session.execute(f"ALTER ROLE {quote(former[0])} RENAME TO {quote(wanted[0])}")
+    if former[1] in is_superuser:
+        session.execute(f"ALTER ROLE {quote(former[1])} RENAME TO {quote(wanted[1])}")
+        session.execute(f"ALTER ROLE {quote(wanted[1])} SET role = {quote(wanted[0])}")
