@@ -86,6 +86,8 @@ nav:
           - recovery/redis-restore.md
           - recovery/citus-backup.md
           - recovery/citus-restore.md
+          - recovery/citus-copy.md
+          - recovery/citus-table.md
           - recovery/citus-recovery.md
           - recovery/replace-machine.md
           - recovery/disaster-recovery.md
