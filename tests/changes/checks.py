@@ -42,7 +42,7 @@ VOLATILE = re.compile(
 )
 GENERATED_PASSWORD = re.compile(r"(\S+) line (/etc/cistern/cistern-\w+\.password): (\w+)")
 # Patroni restarts a primary to demote it.
-SERVER_START = re.compile(r"\[(\w*RESTART\w*|CITUS_SWITCHOVER)\]")
+SERVER_START = re.compile(r"\[(\w*RESTART\w*|CITUS_SWITCHOVER|RESTORE_BLOCK_CLIENTS)\]")
 DISCONNECTED = "redis_up == 0 and timestamp(redis_up) > {0} or pg_up == 0 and timestamp(pg_up) > {0}"
 FETCH = "python3 -c 'import sys, urllib.request; print(urllib.request.urlopen(sys.argv[1]).read().decode())'"
 

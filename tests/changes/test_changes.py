@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import contextlib
+from collections.abc import Iterator, Sequence
 
 import citus_packages
 import pytest
 from checks import Broken, Session
+from recovery import PROCEDURES
 from stack import REVERT, Stack, open_project
 from table import CASES, STACKS, Case, build_batches, merge_steps
 
@@ -20,13 +22,18 @@ class Lab:
         self.session = Session.provision(stack)
         self.has_failed = False
 
-    def run(self, batch: Sequence[Case]) -> None:
+    @contextlib.contextmanager
+    def use_session(self) -> Iterator[Session]:
         if self.has_failed:
             self._recover()
         self.has_failed = True
-        for step in merge_steps(batch):
-            self.session.take_step(step)
+        yield self.session
         self.has_failed = False
+
+    def run(self, batch: Sequence[Case]) -> None:
+        with self.use_session() as session:
+            for step in merge_steps(batch):
+                session.take_step(step)
 
     def _recover(self) -> None:
         self.stack.edit(dict.fromkeys(self.stack.edits, REVERT))
@@ -68,14 +75,22 @@ def lab(request, project, pytestconfig):
     return Lab(stack, pytestconfig.getoption("keep"))
 
 
-def pytest_generate_tests(metafunc):
-    rows = [(stack, batch) for stack in STACKS for batch in build_batches([c for c in CASES if c.stack == stack])]
-    names = [batch[0].name if batch[0].alone else f"{batch[0].steps[0].effect.value}-batch" for _, batch in rows]
-    ids = [f"{stack}:{name}" for (stack, _), name in zip(rows, names)]
-    metafunc.parametrize(("lab", "batch"), rows, indirect=["lab"], ids=ids, scope="module")
+def list_rows():
+    """Yield each stack's batches and then its recovery procedures, so that all of them use the same hosts."""
+    for stack in STACKS:
+        for batch in build_batches([case for case in CASES if case.stack == stack]):
+            name = batch[0].name if batch[0].alone else f"{batch[0].steps[0].effect.value}-batch"
+            yield pytest.param(stack, batch, id=f"{stack}:{name}")
+        for procedure in PROCEDURES[stack]:
+            yield pytest.param(stack, procedure, id=f"{stack}:{procedure.__name__}")
 
 
+@pytest.mark.parametrize(("lab", "batch"), list(list_rows()), indirect=["lab"], scope="module")
 def test_change_has_the_promised_effect(lab, batch, pytestconfig):
+    if callable(batch):
+        with lab.use_session() as session:
+            batch(session)
+        return
     try:
         lab.run(batch)
     except Broken as error:
