@@ -157,13 +157,12 @@ def test_documented_commands_recover_a_dropped_table(production, staging, tmp_pa
     assert node.value(insert, user=APPLICATION) > 1000
 
 
-def test_latest_is_the_copy_after_each_restore_into_a_cluster_with_backups(production):
-    with create_node_template() as other, LocalCitus(other) as cluster:
-        cluster.start_worker()
-        for node in cluster.nodes:
-            enable_archiving(cluster, node)
-        cluster.run("citus_node")
-        back_up(cluster, "empty")
+def test_latest_is_the_copy_after_each_restore_into_a_cluster_with_backups(template):
+    with LocalCitus(template) as production, create_node_template() as other, LocalCitus(other) as cluster:
+        for each in (production, cluster):
+            enable_archiving(each, each.coordinator)
+            each.run("citus_node")
+            back_up(each, "initial")
         paths = (str(cluster.coordinator.directory / name) for name in ("job.json", "facts.json"))
         spec = coverage.CoverageSpec(str(repository_of(cluster)), [node.name for node in cluster.nodes], *paths)
         for name, timeline in (("first", 2), ("second", 3)):
@@ -178,4 +177,4 @@ def test_latest_is_the_copy_after_each_restore_into_a_cluster_with_backups(produ
             assert {(plan.point, plan.timeline) for plan in plan_latest(cluster, cluster).values()} == {
                 (name, timeline)
             }
-        run_job(cluster, cluster.workers[0], "verify")
+        run_job(cluster, cluster.coordinator, "verify")

@@ -23,6 +23,8 @@ NODE = {
     "database": "chat",
     "roles": ["a", "b"],
     "locale": "en_US.UTF-8",
+    "is_backed_up": True,
+    "source_dir": "",
 }
 PLAN = {"point": "noon", "label": "20261128-110000F"}
 UNIT = "cistern-citus-backup-citus"
