@@ -194,6 +194,36 @@ tests:
     alert_rule_test:
       - {eval_time: 3m, alertname: RedisReplicationLinkDown, exp_alerts: []}
       - {eval_time: 20m, alertname: RedisReplicationLinkDown, exp_alerts: []}
+  - name: 'RedisSourceLinkStalled: fires for the follower while its offset stands still'
+    interval: 1m
+    input_series:
+      - {series: 'redis_master_repl_offset{job="redis", deployment="cache", instance="redis1"}', values: '0+84x5 420x9 500+84x4'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis1"}', values: '1x20'}
+      - {series: 'redis_slave_priority{job="redis", deployment="cache", instance="redis1"}', values: '0x20'}
+      - {series: 'redis_master_repl_offset{job="redis", deployment="cache", instance="redis2"}', values: '0+84x5 420x9 500+84x4'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '1x20'}
+      - {series: 'redis_slave_priority{job="redis", deployment="cache", instance="redis2"}', values: '100x20'}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: RedisSourceLinkStalled, exp_alerts: []}
+      - eval_time: 10m
+        alertname: RedisSourceLinkStalled
+        exp_alerts:
+          - exp_labels: {deployment: cache, instance: redis1, job: redis, severity: warning}
+            exp_annotations: {values: '<cache><redis1>'}
+      - {eval_time: 17m, alertname: RedisSourceLinkStalled, exp_alerts: []}
+  - name: 'RedisSourceLinkStalled: ignores an idle source, and a link that times out'
+    interval: 1m
+    input_series:
+      - {series: 'redis_master_repl_offset{job="redis", deployment="cache", instance="redis1"}', values: '0+84x20'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis1"}', values: '1x20'}
+      - {series: 'redis_slave_priority{job="redis", deployment="cache", instance="redis1"}', values: '0x20'}
+      - {series: 'redis_master_repl_offset{job="redis", deployment="cache", instance="redis2"}', values: '0+84x5 420x14'}
+      - {series: 'redis_master_link_up{job="redis", deployment="cache", instance="redis2"}', values: '1x6 0x13'}
+      - {series: 'redis_slave_priority{job="redis", deployment="cache", instance="redis2"}', values: '0x20'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: RedisSourceLinkStalled, exp_alerts: []}
+      - {eval_time: 10m, alertname: RedisSourceLinkStalled, exp_alerts: []}
+      - {eval_time: 20m, alertname: RedisSourceLinkStalled, exp_alerts: []}
   - name: 'RedisReplicaLag: fires above 10 MiB'
     interval: 1m
     input_series:

@@ -94,6 +94,19 @@ groups:
           summary: Replica {{ $labels.instance }} ({{ $labels.deployment }}) is disconnected from its primary.
           description: Its primary is {{ $labels.master_host }}:{{ $labels.master_port }}. The replica's data is becoming stale.
           runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/RedisReplicationLinkDown.md
+      - alert: RedisSourceLinkStalled
+        # The pings of an idle primary also advance the offset. RedisReplicationLinkDown reports a link that stays down.
+        expr: >-
+          changes(redis_master_repl_offset{job="redis"}[3m]) == 0
+          and on (deployment, instance) redis_slave_priority{job="redis"} == 0
+          and on (deployment, instance) max_over_time(redis_master_link_up{job="redis"}[3m]) == 1
+          unless on (deployment) deployment:redis_primaries:count > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} ({{ $labels.deployment }}) receives nothing from its external primary."
+          description: The link is up at least at times, but the replication offset does not advance. The standby's data is becoming stale.
+          runbook_url: https://github.com/cistern/core/blob/main/docs/alerts/RedisSourceLinkStalled.md
       - alert: RedisReplicaLag
         expr: replica:redis_lag:bytes > on () group_left () cistern:threshold:replica_lag_bytes
         for: 2m
