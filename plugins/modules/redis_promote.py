@@ -29,6 +29,12 @@ options:
   password: {description: Password of the instances., type: str, required: true}
   source: {required: true}
   is_local: {description: Whether the server listens only on loopback addresses., type: bool, default: false}
+  last_backup:
+    description: The newest backup without a sign of data loss. Promoting under a tenth of its keys requires O(confirm).
+    type: dict
+    suboptions:
+      id: {description: The ID of the backup., type: str, required: true}
+      keys: {description: The number of keys in the backup., type: int, required: true}
   monitor:
     description: The monitor to add to the Sentinels, in Sentinel mode.
     type: dict

@@ -52,6 +52,10 @@ options:
       - V(latest), an ID prefix, or a time, which selects the newest backup up to that time. Empty lists the backups.
     type: str
     default: ''
+  cached:
+    description: Only list the backups that the last job on this host found, without access to the repository.
+    type: bool
+    default: false
   listings:
     description:
       - The RV(snapshots) of each member by host name, if each member has its own repository.
@@ -220,7 +224,9 @@ def main() -> None:
         signal.signal(number, raise_exception_on_signal)
     operation = Operation(module.options, module.check_mode)
     try:
-        if not module.options.backup:
+        if module.options.cached:
+            result = RestoreResult(performed=True, snapshots=listing.read_cached_backups(module.options.state))
+        elif not module.options.backup:
             result = RestoreResult(performed=True, snapshots=operation.list_backups().snapshots)
         else:
             result = operation.restore_cluster() if module.options.deployment.traits.has_slots else operation.restore()

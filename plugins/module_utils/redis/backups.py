@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import Annotated
 
 from ..host.programs import BackupResult, JobResult, SizeDrop
+from ..host.records import NOT_SECRET
 
 # An exported backup consists of this file on one line, followed by the RDB file.
 MANIFEST = "manifest.json"
@@ -13,10 +15,10 @@ MAX_MANIFEST_BYTES = 64 << 20
 
 @dataclass(frozen=True)
 class Baseline:
-    """The newest backup before a recovery time that shows no sign of data loss."""
+    """The newest backup before a recovery time or a promotion that shows no sign of data loss."""
 
     id: str
-    keys: int
+    keys: Annotated[int, NOT_SECRET]
 
 
 @dataclass(frozen=True)

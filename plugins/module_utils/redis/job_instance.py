@@ -29,7 +29,13 @@ class Selection:
 
 
 def select_job_instance(
-    replication: Info, me: str, nodes: Iterable[Node], in_sync: NodeCheck | None = None, is_up: NodeCheck | None = None
+    replication: Info,
+    me: str,
+    nodes: Iterable[Node],
+    in_sync: NodeCheck | None = None,
+    is_up: NodeCheck | None = None,
+    *,
+    is_cut_off: bool = False,
 ) -> Selection:
     """Decide whether the local instance is the one whose keys are scanned or backed up.
 
@@ -38,13 +44,14 @@ def select_job_instance(
     * replication: the local instance's INFO replication
     * me: the local host name
     * in_sync: a function that logs in to a node and returns whether it is a synchronized replica
+    * is_cut_off: whether the local instance is a follower whose external primary is down
     """
     others = sorted((node for node in nodes if node.host != me), key=lambda each: each.host)
     # The follower of an external primary is the primary of the other members.
     is_follower = replication.get_int("slave_priority", 1) == 0 and any(
         node.endpoint == each.endpoint for node in others for each in replication.replicas
     )
-    if replication.is_primary or is_follower:
+    if replication.is_primary or is_follower or is_cut_off:
         return _decide_whether_primary_is_scanned(replication, me, others, in_sync)
     if not replication.is_synchronized:
         return Selection(False, "replica", f"{me} is disconnected from its primary or still loading its data")

@@ -17,13 +17,18 @@ from ..host.formatting import format_size
 from . import acl, connection, data_sets, flavors, topology
 from .connection import Connection, ErrorReply
 from .info import Info
-from .source_spec import Following, Source, SourceState
+from .source_spec import Durability, Following, Source, SourceState
 from .topology import Node
 
 # The record of a promotion. An ACL user is saved with the configuration, and the other members can query it.
 PROMOTED = acl.User("cistern-promoted", "off")
 TIMEOUT_SECONDS = 5
 BUILT_IN_MODULES = ("vectorset", "lua")
+# From the weakest to the strongest.
+POLICY_PREFIXES = ("allkeys", "volatile", "noeviction")
+FSYNC_POLICIES = ("no", "everysec", "always")
+# For the commands in progress, and for the bookkeeping of the backlog.
+HEADROOM_BYTES = 2 << 20
 # Raised by a reply of the wrong shape.
 MALFORMED = (ValueError, LookupError, AttributeError, TypeError)
 
@@ -70,7 +75,7 @@ def query_state(source: Source) -> SourceState:
     try:
         with contextlib.closing(SourceConnection(source)) as link:
             text = link.call("INFO").decode(errors="replace")
-            return _parse_state(source, text, _test_replication(link))
+            return _parse_state(source, text, _test_replication(link), _query_durability(link, Info.parse(text)))
     except ErrorReply as error:
         problem = Finding(
             "REDIS_SOURCE_LOGIN_REFUSED",
@@ -96,7 +101,24 @@ def _test_replication(link: SourceConnection) -> str:
     return next((each for each in errors if each and not re.match("ERR (PSYNC FAILOVER|wrong number)", each)), "")
 
 
-def _parse_state(source: Source, text: str, denial: str) -> SourceState:
+def _query_durability(link: SourceConnection, info: Info) -> Durability:
+    def query(directive: str) -> str:
+        with contextlib.suppress(ErrorReply, *MALFORMED):
+            return str(link.call("CONFIG", "GET", directive)[1].decode())
+        return ""
+
+    policy = info.get_text("maxmemory_policy", "")
+    can_evict = info.get_int("maxmemory", 0) and re.fullmatch("(allkeys|volatile)-[a-z]{1,10}", policy)
+    appendfsync = query("appendfsync")
+    return Durability(
+        policy=policy if can_evict else "noeviction",
+        has_aof=info.is_set("aof_enabled"),
+        appendfsync=appendfsync if appendfsync in FSYNC_POLICIES else "no",
+        has_snapshots=bool(query("save")),
+    )
+
+
+def _parse_state(source: Source, text: str, denial: str, durability: Durability) -> SourceState:
     info = Info.parse(text)
     if info.is_loading:
         raise ConnectionError("it is loading its data")
@@ -113,6 +135,8 @@ def _parse_state(source: Source, text: str, denial: str) -> SourceState:
         version=".".join(str(int(part)) for part in info.version.split(".")[:2]),
         data=data_sets.build_from_server_state(topology.parse_node_state(info)),
         data_bytes=measure_data(info),
+        client_bytes=info.get_int("mem_clients_normal", 0),
+        durability=durability,
         databases=max(info.keyspace, default=0) + 1,
         modules=sorted({*re.findall(r"^module:name=([\w.-]+)", text, re.MULTILINE)} - {*BUILT_IN_MODULES}),
         is_primary=info.is_primary,
@@ -123,6 +147,46 @@ def measure_data(info: Info) -> int:
     """Return the bytes that a server uses, without its buffers."""
     buffers = ("mem_replication_backlog", "mem_clients_slaves", "mem_clients_normal", "mem_aof_buffer")
     return info.get_int("used_memory") - sum(info.get_int(name, 0) for name in buffers)
+
+
+def estimate_memory(state: SourceState, policy: str, backlog_bytes: int, copy_bytes: int = 0) -> int:
+    """Return the maxmemory that a member with this policy and backlog needs as a primary. `copy_bytes` is its data.
+
+    A replica ignores maxmemory. A primary counts its backlog and its clients' buffers (getMaxmemoryState in
+    src/evict.c). If both sides may evict any key, the buffers may displace keys, so that a full cache can move.
+    """
+    is_cache = all(each.startswith("allkeys-") for each in (state.durability.policy, policy))
+    buffers = 0 if is_cache else backlog_bytes + backlog_bytes // 100 + state.client_bytes + HEADROOM_BYTES
+    return max(state.data_bytes, copy_bytes) + buffers
+
+
+def advise_maxmemory(needed_bytes: int) -> str:
+    """The default backlog grows with maxmemory, to 16 MB or a sixteenth of it."""
+    return f"Set maxmemory to {((needed_bytes >> 20) + 17) * 11 // 10}mb or more in redis_config"
+
+
+def find_weaker_settings(theirs: Durability, ours: Durability, deployment: str) -> Iterator[Finding]:
+    """Yield a warning for each setting with which the deployment would lose keys that the source keeps."""
+
+    def is_weaker(order: Sequence[str], own: str, other: str) -> bool:
+        return own in order and other in order[order.index(own) + 1 :]
+
+    def warn(directive: str, value: str, effect: str) -> Finding:
+        return Finding(
+            "REDIS_SOURCE_SETTING_WEAKER",
+            f"{directive} is weaker in {deployment} than on its external primary. After a promotion, {effect}",
+            f"Set {directive}: {value} in redis_config",
+            values={"directive": directive},
+        ).as_warning()
+
+    if is_weaker(POLICY_PREFIXES, ours.policy.partition("-")[0], theirs.policy.partition("-")[0]):
+        yield warn("maxmemory-policy", theirs.policy, f"{ours.policy} would evict keys that {theirs.policy} keeps")
+    if theirs.has_aof and not ours.has_aof:
+        yield warn("appendonly", "true", "a crash would lose all writes that are not in a snapshot")
+    elif theirs.has_aof and is_weaker(FSYNC_POLICIES, ours.appendfsync, theirs.appendfsync):
+        yield warn("appendfsync", theirs.appendfsync, f"a power failure would lose more writes with {ours.appendfsync}")
+    elif theirs.has_snapshots and not (ours.has_snapshots or ours.has_aof):
+        yield warn("save", "[900 1, 300 10, 60 10000]", "a crash would lose all keys")
 
 
 def describe_link(source: Source, state: SourceState, follower: topology.NodeState) -> Following:
@@ -156,6 +220,8 @@ class Capacity:
     flavor: str
     version: str | None
     maxmemory: int
+    policy: str
+    backlog_bytes: int
     databases: int
     modules: list[str] | None
 
@@ -175,12 +241,14 @@ def check_capacity(state: SourceState, member: Capacity) -> Iterator[Finding]:
             f"{member.host} lacks modules of the external primary: {', '.join(missing)}",
             "Load them first (docs/redis/modules.md), or remove them from the external primary if it does not use them",
         )
-    if 0 < member.maxmemory < state.data_bytes:
+    needed = estimate_memory(state, member.policy, member.backlog_bytes)
+    if 0 < member.maxmemory < needed:
         yield Finding(
             "REDIS_SOURCE_TOO_LARGE",
-            f"the external primary has {format_size(state.data_bytes)} of data, but maxmemory is "
+            f"the external primary has {format_size(state.data_bytes)} of data, which needs {format_size(needed)} "
+            f"with the replication backlog and buffers, but maxmemory is "
             f"{format_size(member.maxmemory)} on {member.host}",
-            "Raise maxmemory in redis_config",
+            advise_maxmemory(needed),
         )
     if member.databases < state.databases:
         yield Finding(

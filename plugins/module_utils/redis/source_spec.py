@@ -41,6 +41,18 @@ class Source:
 
 
 @dataclass(frozen=True)
+class Durability:
+    """The settings that decide whether a server keeps its keys. Replication does not copy them."""
+
+    # The effective maxmemory-policy: a server without maxmemory never evicts.
+    policy: str = "noeviction"
+    has_aof: bool = False
+    # These two have their weakest values if a source forbids CONFIG GET.
+    appendfsync: str = "no"
+    has_snapshots: bool = False
+
+
+@dataclass(frozen=True)
 class SourceState:
     """A source that cannot be replicated has only `problem`."""
 
@@ -50,6 +62,9 @@ class SourceState:
     version: str = ""
     data: DataSet = field(default_factory=DataSet)
     data_bytes: int = 0
+    # The buffers of its clients, which move to the deployment after a promotion.
+    client_bytes: int = 0
+    durability: Durability = field(default_factory=Durability)
     # The lowest value of the directive `databases` that fits its keys.
     databases: int = 1
     modules: list[str] = field(default_factory=list)

@@ -136,6 +136,11 @@ class NodeState:
     def is_replica(self) -> bool:
         return self.is_reachable and self.role == "replica"
 
+    @property
+    def is_cut_off(self) -> bool:
+        """Whether it follows an external primary without a link. No replica can then connect to it (NOMASTERLINK)."""
+        return bool(self.source) and not (self.is_link_up or self.is_syncing or self.is_loading)
+
 
 @dataclass(frozen=True)
 class SentinelState:
@@ -470,7 +475,10 @@ def wait_until_replicas_in_sync(
     polls = progress.follow(lambda: list_sync_work(seen), seconds, 0.2)
     for _elapsed in polls:
         seen = observe_view()
-        if not (problems := find_replication_problems(deployment, seen, primary)):
+        problems = find_replication_problems(deployment, seen, primary)
+        if primary and primary in seen.nodes and seen.nodes[primary].is_cut_off:
+            problems = [each for each in problems if each.code != "REDIS_REPLICA_LINK_DOWN"]
+        if not problems:
             return
     remaining = "; ".join(format_all(problems))
     problem = f"replication is not in sync, and has made no progress for {seconds} s: {remaining}"

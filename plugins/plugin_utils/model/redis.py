@@ -12,6 +12,7 @@ from ...module_utils.host.endpoint import convert_to_connect_address, is_loopbac
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import acl, topology
+from ...module_utils.redis.backups import Baseline
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.promotion.spec import Monitor
 from ...module_utils.redis.rotation.spec import RotationResult
@@ -67,6 +68,7 @@ class Promotion:
 
     deployment: topology.Deployment
     source: Source | None
+    last_backup: Baseline | None
     monitor: Monitor | None
     is_local: bool
 
@@ -280,7 +282,13 @@ def describe_promotion(variables: HostVariables) -> Promotion:
             sentinel_passwords=model.get_sentinel_passwords(model.deployment),
         )
     is_local = all(is_loopback(each.removeprefix("-")) for each in model.spec.bind)
-    return Promotion(deployment=deployment, source=model.external_primary, monitor=monitor, is_local=is_local)
+    return Promotion(
+        deployment=deployment,
+        source=model.external_primary,
+        last_backup=Backup(variables).find_last_intact_backup(),
+        monitor=monitor,
+        is_local=is_local,
+    )
 
 
 def has_failed_upgrade(variables: HostVariables) -> bool:

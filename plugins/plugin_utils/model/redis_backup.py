@@ -123,6 +123,7 @@ class Backup(RedisInstance):
 
     def describe_job(self, backup: spec.Backup) -> Config:
         mode, deployment = self.spec.mode, self.deployment
+        rdb_path = f"{self.spec.data_dir}/{self.settings.get('dbfilename') or 'dump.rdb'}"
         return Config(
             deployment=deployment.name,
             host=self.host,
@@ -140,6 +141,7 @@ class Backup(RedisInstance):
             schedule=backup.schedule,
             verify=backup.verify,
             metrics=self._metrics_path if self.is_monitored else "",
+            rdb_path=rdb_path if self.spec.external_primary else "",
         )
 
     @property
@@ -432,6 +434,17 @@ class Backup(RedisInstance):
             f"No host has restored the backup into {self.spec.deployment}: {'; '.join(format_all(reasons))}",
             "Fix this, then retry.",
         )
+
+    def find_last_intact_backup(self) -> backups.Baseline | None:
+        """Return the newest backup that any member has listed, apart from those after a sharp drop in size."""
+        listings = {
+            host: result.snapshots or []
+            for host in self.deployment.instance_hosts
+            if (result := self.results.get(Register.REDIS_RESTORED, RestoreResult, host))
+        }
+        intact = (each for each in listing.merge_backup_listings(listings) if not each.shrunk)
+        # A verification changes the ID, but the original ID remains valid.
+        return next((backups.Baseline(id=each.original_id, keys=each.keys or 0) for each in intact), None)
 
     def format_backup_list(self) -> list[str]:
         """Return one output line for each Redis backup that is available to restore."""

@@ -9,9 +9,10 @@ from collections.abc import Iterator
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import source, tls, topology
-from ...module_utils.redis.source_spec import SECRET_PREFIX, Source
+from ...module_utils.redis.source_spec import SECRET_PREFIX, Durability, Source
 from ..common.client_cas import SERVERS_ONLY, format_certificates, parse_certificates
-from .conf_syntax import quote_argument
+from .buffers import BACKLOG
+from .conf_syntax import parse_size, quote_argument
 from .deployments import Deployment
 from .instance_checks import HIGHEST_PORT, get_redis_version
 from .spec import REQUIRED, DeploymentSpec, ExternalPrimary, Instance
@@ -108,6 +109,8 @@ def validate_against_hosts(spec: DeploymentSpec, observed: Observed, operation: 
             f"following an external primary replaces the data of {', '.join(missing)}, which this run did not inspect",
             f"Run on all hosts of {spec.name}. If it was already promoted, remove {VARIABLE}",
         )
+    for ours in () if found.problem else dict.fromkeys(map(_describe_durability, spec.instances)):
+        yield from source.find_weaker_settings(found.durability, ours, spec.name)
     for each in spec.instances:
         if not found.problem and each.name in reports:
             may_have_modules = each.module_lines or (each.packaged_modules and each.repository)
@@ -116,9 +119,33 @@ def validate_against_hosts(spec: DeploymentSpec, observed: Observed, operation: 
                 flavor=each.flavor.name,
                 version=get_redis_version(each, observed[each.name]),
                 maxmemory=each.maxmemory,
+                policy=_describe_durability(each).policy,
+                backlog_bytes=_get_backlog_bytes(each),
                 databases=each.get_integer("databases"),
                 modules=reports[each.name].modules if may_have_modules else reports[each.name].modules or [],
             )
             # The follower reports its own errors once Redis is installed.
-            reported = reports[each.name].errors
-            yield from (error for error in source.check_capacity(found, capacity) if error not in reported)
+            reported = {error.code for error in reports[each.name].errors}
+            yield from (error for error in source.check_capacity(found, capacity) if error.code not in reported)
+
+
+def _get_backlog_bytes(instance: Instance) -> int:
+    try:
+        return parse_size(instance.directives.get(BACKLOG) or instance.get_integer(BACKLOG))
+    except ValueError:  # The validation of redis_config reports it.
+        return 0
+
+
+def _describe_durability(instance: Instance) -> Durability:
+    def get_text(directive: str, default: str) -> str:
+        value = instance.directives.get(directive)
+        if isinstance(value, bool):
+            return "yes" if value else "no"
+        return default if value is None else str(value).lower()
+
+    return Durability(
+        policy=get_text("maxmemory-policy", "noeviction") if instance.maxmemory else "noeviction",
+        has_aof=get_text("appendonly", "no") == "yes",
+        appendfsync=get_text("appendfsync", "everysec"),
+        has_snapshots=any(map(str.isdigit, get_text("save", "3600 1"))),
+    )

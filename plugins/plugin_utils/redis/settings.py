@@ -150,6 +150,9 @@ def list_service_users(instance: Instance, is_monitored: bool, reports_keys: boo
             "+ping +info +select +sync +replconf +randomkey +pttl +memory|usage +type +get +lrange +smembers "
             "+zrange +hgetall +xrange ~*"
         ) + (f" +cluster|nodes +readonly #{_hash(derive_backup_cluster_password(instance))}" if is_cluster else "")
+        if instance.external_primary:
+            # A follower rejects SYNC while its external primary is down.
+            rules["cistern-backup"] += " +bgsave"
     if warming:
         rules["cistern-warm"] = warming
     return [describe_service_user(name, text) for name, text in rules.items()]

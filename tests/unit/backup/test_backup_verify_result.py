@@ -36,7 +36,7 @@ def run(monkeypatch, tmp_path):
 
         client = types.SimpleNamespace(info=lambda _section: {})
         monkeypatch.setattr(job, "connect", lambda: client)
-        monkeypatch.setattr(verify, "select_job_instance", lambda *_: Selection(mine, "replica", "not elected"))
+        monkeypatch.setattr(verify, "select_job_instance", lambda *_, **__: Selection(mine, "replica", "not elected"))
         monkeypatch.setattr(verify, "_verify_newest_backup", compare)
         monkeypatch.setattr(
             verify.metrics, "record_job_results", lambda _job, *facts: reported.append(facts) or build_backup("1")

@@ -56,6 +56,8 @@ class Config(job.JobConfig):
     verify: str
     # The path of the metrics file, or "".
     metrics: str
+    # The server's RDB file if the deployment has an external primary, or "".
+    rdb_path: str = ""
 
 
 @dataclass(frozen=True, repr=False)

@@ -2,21 +2,24 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 
+from ...host import records
 from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.programs import SizeDrop
 from ...redis.backups import Backup, Baseline, ListRequest, ListResult
 from .. import shrink
 from ..errors import BackupFailed
+from ..job import read_text
 from ..restic import Snapshot
 from ..timestamps import format_timestamp, parse_timestamp
 from . import sets
-from .job import Job
+from .job import Job, State
 
 KEPT, VERIFIED, ACCEPTED = "kept", "verified", "accepted"
 
@@ -34,6 +37,15 @@ def main(job: Job) -> ListResult:
 def read_backups(job: Job) -> list[Backup]:
     """Return the backups of the job's deployment, newest first."""
     return list_backups(job.restic.snapshots(job.config.series))
+
+
+def read_cached_backups(state_dir: str) -> list[Backup]:
+    """Return the usable backups that the last job on this host found, or [] if no job has saved a valid list."""
+    try:
+        saved = json.loads(read_text(f"{state_dir}/facts.json"))
+        return records.load(State, saved, ignore_unknown=True).snapshots
+    except (OSError, ValueError):
+        return []
 
 
 def select_backup(found: Sequence[Backup], wanted: str) -> Backup:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import math
 import os
 import re
@@ -11,10 +12,11 @@ from dataclasses import dataclass, field
 
 from ...host import fs, wait
 from ...host.findings import Finding
-from ...redis import flavors, tls
+from ...redis import connection, flavors, runtime, tls
 from ...redis.connection import LibraryClient
+from ...redis.info import Info
 from ..errors import BackupFailed, Damaged
-from .job import Job
+from .job import Config, Job
 from .manifest import Latency
 
 CLI, CHECK = map(flavors.LOCAL.format_program_path, ("cli", "check-rdb"))
@@ -37,6 +39,28 @@ class RdbFile:
     module_state: list[str] = field(default_factory=list)
     # The numbers of the databases that have keys.
     databases: list[int] = field(default_factory=list)
+
+
+def is_cut_off(config: Config, replication: Info) -> bool:
+    """Whether the local server follows an external primary, and has no link to it.
+
+    It then rejects SYNC (syncCommand in src/replication.c), as do the other members once their own links time out.
+    """
+    if not config.rdb_path or replication.is_primary or replication.is_link_up or replication.is_syncing:
+        return False
+    is_external = not any(replication.upstream in (node.endpoint, node.other) for node in config.nodes)
+    return is_external and replication.get_int("slave_priority", 1) == 0
+
+
+def save_and_copy_rdb(job: Job, client: LibraryClient, path: str) -> None:
+    """Make the server write its RDB file, and copy that file. The copy is not validated."""
+    host = client.connection_pool.connection_kwargs["host"]
+    try:
+        with contextlib.closing(connection.Client(host, job.config.port, job.config.user, job.password)) as server:
+            runtime.save_snapshot(server)
+    except RuntimeError as error:
+        raise BackupFailed(Finding.from_error("BACKUP_FAILED", error)) from error
+    fs.copy(job.config.rdb_path, path, 0o600)
 
 
 def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:

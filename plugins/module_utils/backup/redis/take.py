@@ -97,6 +97,8 @@ def _select_backup_source(job: Job) -> Selection:
     if config.has_slots:
         return shards.select_backup_source(job, job.connect())
     replication = query_info(job.connect(), "replication")
+    if rdb.is_cut_off(config, replication):
+        return select_job_instance(replication, config.host, config.nodes, is_cut_off=True)
     source = select_job_instance(replication, config.host, config.nodes)
     if source.is_selected and source.role == "primary" and config.has_sentinels:
         # If the first candidate is down, the next one takes the backup.
@@ -161,7 +163,11 @@ def create_snapshot(job: Job, tags: Sequence[str], moment: int | None = None) ->
         before = count_keys(client)
         drawn = samples.sample_keys(job.connect, before)
         at = time.time()
-        latency = rdb.download_rdb(job, client, path)
+        latency = None
+        if job.config.rdb_path and rdb.is_cut_off(job.config, query_info(client, "replication")):
+            rdb.save_and_copy_rdb(job, client, path)
+        else:
+            latency = rdb.download_rdb(job, client, path)
         keyspace = Keyspace(before, count_keys(client))
         drawn = samples.select_unchanged_sampled_keys(job.connect, drawn)
         return Copy(at, keyspace, drawn, latency, aof.copy_aof(job.config.aof, job.path("copy")))

@@ -38,7 +38,9 @@ def main(job: Job) -> TakeResult:
             if config.has_slots:
                 source = shards.select_backup_source(job, job.connect())
             else:
-                source = select_job_instance(query_info(job.connect(), "replication"), config.host, config.nodes)
+                replication = query_info(job.connect(), "replication")
+                is_cut_off = rdb.is_cut_off(config, replication)
+                source = select_job_instance(replication, config.host, config.nodes, is_cut_off=is_cut_off)
             if source.is_selected:
                 message = _verify_shard(job) if config.has_slots else _verify_newest_backup(job)
             else:

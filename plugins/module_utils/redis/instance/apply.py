@@ -349,20 +349,27 @@ def _wait_until_replicas_in_sync(instance: Instance, seconds: float) -> None:
 def wait_for_replica_link(instance: Instance, seconds: float = 60) -> None:
     """If this instance is a replica, wait until it has synchronized with its primary. Raises TimeoutError.
 
-    `seconds` limits the time without progress.
+    `seconds` limits the time without progress. The wait ends if the primary is a follower without a link.
     """
     own = topology.NodeState()
     has_begun = False
+    view = instance.state.view
+    is_standby = view is not None and any(each.source for each in view.nodes.values())
+
+    def query_primary() -> dict[str, topology.NodeState]:
+        primaries = [node for node in instance.nodes if own.upstream in (node.endpoint, node.other)]
+        return {node.host: topology.query_instance_state(node, instance.state.passwords) for node in primaries}
 
     def read_work() -> dict[str, progress.Work | None]:
         # The replica may receive nothing until the primary has saved.
-        primaries = [node for node in instance.nodes if own.upstream in (node.endpoint, node.other)]
-        found = {node.host: topology.query_instance_state(node, instance.state.passwords).work for node in primaries}
+        found = {host: each.work for host, each in query_primary().items()}
         return {**found, instance.spec.host: own.work}
 
     for _elapsed in progress.follow(read_work, seconds, 0.2, sample_seconds=1):
         own = topology.parse_node_state(instance.client.info())
         if own.is_primary or (own.is_link_up and not own.is_syncing):
+            return
+        if is_standby and any(each.is_cut_off for each in query_primary().values()):
             return
         has_begun = has_begun or own.is_syncing
     if has_begun:

@@ -96,6 +96,8 @@ def _find_errors(
             flavor=flavors.LOCAL.name,
             version=state.running_version or state.version,
             maxmemory=int(state.wanted["maxmemory"]),
+            policy=state.wanted["maxmemory-policy"],
+            backlog_bytes=int(state.wanted["repl-backlog-size"]),
             databases=int((state.running or state.wanted)["databases"]),
             modules=list_modules(state),
         )

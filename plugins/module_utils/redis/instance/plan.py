@@ -210,7 +210,8 @@ def _plan_restart(spec: InstanceSpec, state: InstanceState, running: Settings, c
     if spec.deployment and replication.needs_switchover(spec, state):
         return [steps.SwitchOver(spec.deployment), steps.Restart(spec.unit, reasons)]
     is_primary = not state.replication or state.replication.is_primary
-    save_first = is_primary and bool(state.keys) and running["save"] == "" and running[APPEND_ONLY] == "no"
+    can_resync = not is_primary and not (state.view and any(each.is_cut_off for each in state.view.nodes.values()))
+    save_first = not can_resync and bool(state.keys) and running["save"] == "" and running[APPEND_ONLY] == "no"
     return [steps.Restart(spec.unit, reasons, save_first)]
 
 

@@ -66,7 +66,6 @@ def _report_earlier_promotion(spec: PromotionSpec, view: topology.View) -> Promo
 def _observe(servers: Servers, view: topology.View) -> PromotionState:
     found = source.query_state(servers.spec.source)
     info = servers.follower.info()
-    limit = info.get_int("maxmemory")
     return PromotionState(
         view=view,
         follower=servers.endpoint,
@@ -75,7 +74,10 @@ def _observe(servers: Servers, view: topology.View) -> PromotionState:
         can_pause=not found.problem and "negative" in servers.source.try_command("CLIENT", "PAUSE", -1, "WRITE"),
         source_min_replicas=None if found.problem else _query_min_replicas(servers.source, found.version),
         min_replicas=int(servers.follower.execute_command("CONFIG", "GET", MIN_REPLICAS)[1]),
-        excess_bytes=source.measure_data(info) - limit if limit else 0,
+        maxmemory=info.get_int("maxmemory"),
+        needed_bytes=source.estimate_memory(
+            found, info.get_text("maxmemory_policy"), info.get_int("repl_backlog_size"), source.measure_data(info)
+        ),
         sentinels=[node for node in servers.spec.deployment.sentinels if _is_configurable(servers, node)],
     )
 

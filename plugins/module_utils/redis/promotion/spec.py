@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import Annotated
 
 from ...host.records import OPAQUE, Secret
+from ..backups import Baseline
 from ..source_spec import Source, SourceState
 from ..topology import Deployment, Node, NodeState, View
 
@@ -25,6 +26,7 @@ class PromotionSpec:
     deployment: Annotated[Deployment, OPAQUE]
     source: Source
     password: Secret
+    last_backup: Baseline | None = None
     monitor: Monitor | None = None
     is_local: bool = False
     confirm: list[str] = field(default_factory=list)
@@ -40,9 +42,10 @@ class PromotionState:
     can_pause: bool = False
     # The source's own min-replicas-to-write, or None if raising it is forbidden or would not stop all writes.
     source_min_replicas: int | None = None
-    # The follower's min-replicas-to-write, and the bytes by which its data exceeds its maxmemory.
+    # The follower's min-replicas-to-write and maxmemory, and the memory that it needs as a primary.
     min_replicas: int = 0
-    excess_bytes: int = 0
+    maxmemory: int = 0
+    needed_bytes: int = 0
     # The Sentinels that can be configured from this host. The tasks after the promotion configure the others.
     sentinels: list[Node] = field(default_factory=list)
 

@@ -10,6 +10,7 @@ from functools import cached_property
 from ...host import wait
 from ...host.findings import Finding
 from ...host.formatting import format_size
+from ...host.quoting import format_extra_variable
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import connection, health, source, topology
 from ..connection import Client
@@ -126,12 +127,24 @@ class Promote(PromotionStep):
                 "Allow its user CLIENT PAUSE (Redis 6.2 or later) and CONFIG, or stop all its writers first.",
                 name,
             )
-        if state.excess_bytes > 0:
+        if 0 < state.maxmemory < state.needed_bytes:
             yield Risk(
                 "REDIS_SOURCE_TOO_LARGE",
-                f"The data on {self.host} exceeds maxmemory by {format_size(state.excess_bytes)}, so as a primary it "
+                f"The data on {self.host} needs {format_size(state.needed_bytes)} with the replication backlog and "
+                f"buffers, but maxmemory is {format_size(state.maxmemory)}, so as a primary it "
                 "would evict keys or reject writes.",
-                "Raise maxmemory and run cistern.core.redis.",
+                f"{source.advise_maxmemory(state.needed_bytes)}, and run cistern.core.redis.",
+                name,
+            )
+        # Clients soon write a few keys to a source that has restarted empty.
+        if (backup := spec.last_backup) and state.node.keys * 10 < backup.keys:
+            yield Risk(
+                "PROMOTION_DATA_MISSING",
+                f"{self.host} has {state.node.keys} keys, but backup {backup.id} has {backup.keys}. The external "
+                "primary may have restarted without its data, which also empties this deployment.",
+                "A restore needs a promoted deployment. To recover the keys, confirm the promotion, and run "
+                f"cistern.core.redis_restore -e cistern_target={name} "
+                f"{format_extra_variable('redis_restore_to', backup.id)} before you move the clients.",
                 name,
             )
 

@@ -22,6 +22,7 @@ class RestoreOptions:
     password: Secret
     modules: Annotated[Modules, OPAQUE]
     backup: str = ""
+    cached: bool = False
     listings: dict[str, list[Backup]] | None = None
     source: Annotated[Source, OPAQUE, NO_LOG] | None = None
     # Not part of `source`: no_log would mask the deployment's name in all messages.

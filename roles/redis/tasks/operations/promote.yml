@@ -14,10 +14,22 @@
   vars:
     __redis_lock_targets: ["{{ cistern_target }}"]
 
+# The repository may have failed together with the external primary.
+- name: Read the backup lists that the last backup jobs saved
+  ansible.builtin.import_tasks: restore_module.yml
+  vars:
+    __redis_restore_action: list the known backups
+    __redis_restore_selector: ''
+    __redis_restore_cached: true
+  when:
+    - inventory_hostname in groups['redis']
+    - redis_deployment == cistern_target and redis_backup | default({}, true) != {}
+
 - name: Stop the writes on the external primary and promote its follower
   cistern.core.redis_promote:
     deployment: "{{ __redis_promotion.deployment }}"
     source: "{{ __redis_promotion.source }}"
+    last_backup: "{{ __redis_promotion.last_backup or omit }}"
     monitor: "{{ __redis_promotion.monitor or omit }}"
     is_local: "{{ __redis_promotion.is_local }}"
     password: "{{ redis_password }}"

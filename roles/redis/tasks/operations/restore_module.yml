@@ -7,6 +7,7 @@
     unit: "{{ __redis_restore.unit }}"
     state: "{{ __redis_restore.state }}"
     backup: "{{ __redis_restore_selector | default(redis_restore_to) | default('') }}"
+    cached: "{{ __redis_restore_cached | default(false) }}"
     listings: "{{ __redis_restore_listings if __redis_restore_listings | default(none) is mapping else omit }}"
     source: "{{ __redis_restore.source or omit }}"
     source_deployment: "{{ redis_restore_source | default(redis_deployment, true) }}"
