@@ -22,7 +22,7 @@ from ..etcd.observe import find_start_obstacles
 from ..host import fs, progress, systemd
 from ..host.findings import Finding
 from ..host.formatting import format_size
-from ..redis import topology
+from ..redis import topology, write_block
 from ..redis.availability.health import AvailabilityState, find_problems
 from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.cluster import gate, risks
@@ -190,6 +190,7 @@ def _describe_group(
     """`primary`, `members` and `candidates` are endpoints."""
     hosts = deployment.hosts
     server = state.primaries[primary]
+    required = int(server.settings[write_block.DIRECTIVE]) if "min_slaves_good_slaves" in server.info else 0
     return Group(
         name=f"a shard of {deployment.name}" if deployment.traits.has_slots else f"Redis {deployment.name}",
         deployment=deployment.name,
@@ -198,7 +199,7 @@ def _describe_group(
         candidates=[hosts[endpoint] for endpoint in candidates],
         has_discovery=deployment.traits.switches_over_for_restart,
         switches_back=deployment.traits.has_slots,
-        min_replicas=int(server.settings["min-replicas-to-write"]) if "min_slaves_good_slaves" in server.info else 0,
+        min_replicas=0 if write_block.is_retired(required) else required,
         is_persistent=bool(server.settings["save"]) or server.info.is_set("aof_enabled"),
     )
 

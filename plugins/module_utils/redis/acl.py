@@ -36,6 +36,8 @@ REPLICA, SENTINEL = PREFIX + "replica", PREFIX + "sentinel"
 RESTORE = PREFIX + "restore"
 # During a cluster restore, a disabled user with this prefix keeps the original permissions of each user.
 ORIGINAL_PREFIX = RESTORE + "-original-"
+# A disabled user that records a promotion; see source.py.
+PROMOTED = PREFIX + "promoted"
 # In the list of users to remove, matches every undeclared user.
 ALL = "*"
 # Cistern, replicas and Sentinels normally log in as this user, with redis_password.

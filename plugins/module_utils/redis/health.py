@@ -9,7 +9,8 @@ from collections.abc import Iterator, Mapping
 
 from ..host.findings import Finding
 from ..host.formatting import format_size
-from . import topology
+from ..host.quoting import format_extra_variable
+from . import topology, write_block
 from .info import Info
 from .topology import Deployment, NodeState, SentinelState, View
 
@@ -17,10 +18,8 @@ from .topology import Deployment, NodeState, SentinelState, View
 
 # The directives that check_writes() needs.
 WRITE_SETTINGS = ("min-replicas-to-write", "save", "stop-writes-on-bgsave-error")
-# A restore blocks writes by adding this to min-replicas-to-write. It is larger than any real value.
-MIN_REPLICAS_OFFSET = 1_000_000
 UNBLOCK_REMEDY = (
-    "A restore or a switchover has blocked writes. If it is no longer running, repeat its command to resume it, or run "
+    "A {operation} has blocked writes. If it is no longer running, repeat its command to resume it, or run "
     "cistern.core.redis to abandon it and keep the current data."
 )
 # A full server falls slightly below its limit whenever a client buffer is released.
@@ -28,7 +27,8 @@ HEADROOM_BYTES, HEADROOM_RATIO = 1 << 20, 0.01
 
 
 def check_writes(host: str, info: Info, settings: Mapping[str, str]) -> Iterator[Finding]:
-    """Yield the reasons why a primary rejects writes."""
+    """Yield the reasons why a primary rejects writes. A retired site is not expected to accept any."""
+    block = write_block.identify(settings.get(write_block.DIRECTIVE))
     if is_out_of_memory(info):
         yield Finding(
             "REDIS_OUT_OF_MEMORY",
@@ -44,18 +44,32 @@ def check_writes(host: str, info: Info, settings: Mapping[str, str]) -> Iterator
             "Check its log, and the free space and permissions of its data directory.",
             values={"host": host},
         )
-    if has_too_few_replicas(info, settings):
+    if has_too_few_replicas(info, settings) and not write_block.is_retired(block.value):
         yield Finding(
             "REDIS_TOO_FEW_REPLICAS",
             f"{host} rejects writes: {info.get_int('min_slaves_good_slaves')} replicas are in sync, and "
             f"min-replicas-to-write is {settings['min-replicas-to-write']}",
-            UNBLOCK_REMEDY if is_blocked_by_operation(settings) else "Start or reconnect the replicas.",
+            UNBLOCK_REMEDY.format(operation=block.name.lower()) if block else "Start or reconnect the replicas.",
             values={"host": host},
         )
 
 
-def is_blocked_by_operation(settings: Mapping[str, str]) -> bool:
-    return int(settings.get("min-replicas-to-write") or 0) >= MIN_REPLICAS_OFFSET
+def explain_retirement(name: str) -> Finding:
+    option = format_extra_variable("cistern_confirm", write_block.format_reopen_confirmation(name))
+    return Finding(
+        "REDIS_SITE_RETIRED",
+        f"{name} is retired and rejects writes, because another site was promoted in its place",
+        "To follow that site, set redis_external_primary. To accept writes again, without those of that site, stop "
+        f"that site and run cistern.core.redis with {option}",
+    )
+
+
+def explain_ignored_source(name: str) -> Finding:
+    return Finding(
+        "REDIS_SOURCE_IGNORED",
+        f"redis_external_primary is ignored, because {name} was promoted and accepts writes",
+        "Remove the variable. To give up this site's data and follow that server, run once without the variable first",
+    )
 
 
 def can_evict(info: Info) -> bool:

@@ -14,14 +14,14 @@ from dataclasses import dataclass
 from ..host import fs, secrets, versions
 from ..host.findings import Finding
 from ..host.formatting import format_size
-from . import acl, connection, data_sets, flavors, topology
+from . import acl, connection, data_sets, flavors, topology, write_block
 from .connection import Connection, ErrorReply
 from .info import Info
 from .source_spec import Durability, Following, Source, SourceState
 from .topology import Node
 
 # The record of a promotion. An ACL user is saved with the configuration, and the other members can query it.
-PROMOTED = acl.User("cistern-promoted", "off")
+PROMOTED = acl.User(acl.PROMOTED, "off")
 TIMEOUT_SECONDS = 5
 BUILT_IN_MODULES = ("vectorset", "lua")
 # From the weakest to the strongest.
@@ -200,7 +200,9 @@ def describe_link(source: Source, state: SourceState, follower: topology.NodeSta
 
 
 def is_promoted(client: connection.Client) -> bool:
-    return PROMOTED.name in client.execute_command("ACL", "USERS")
+    """Whether a member has the record of a promotion. The site's retirement cancels the record."""
+    has_record = PROMOTED.name in client.execute_command("ACL", "USERS")
+    return has_record and not write_block.is_retired(topology.query_min_replicas(client, client.info("replication")))
 
 
 def is_any_promoted(nodes: Iterable[Node], passwords: Sequence[str]) -> bool:

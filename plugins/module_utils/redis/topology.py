@@ -17,7 +17,7 @@ from ..host import progress, versions, wait
 from ..host.endpoint import Endpoint
 from ..host.findings import Finding, Severity, format_all
 from ..host.formatting import format_size
-from . import connection, modes
+from . import connection, modes, write_block
 from .connection import Client, RedisError, parse_pairs
 from .info import Info
 
@@ -118,6 +118,8 @@ class NodeState:
     # Whether it is a primary only while a start guard downloads its data.
     is_recovery_source: bool = False
     priority: int = 100
+    # Its min-replicas-to-write, with any write block. Only read_node_state() sets it.
+    min_replicas: int = 0
     # The endpoints of its online replicas.
     replicas: list[str] = field(default_factory=list)
     version: str = ""
@@ -229,11 +231,19 @@ def query_instance_state(node: Node, passwords: Sequence[str]) -> NodeState:
 
 def read_node_state(client: Client, info: Info | None = None) -> NodeState:
     """Return an instance's state within its deployment, where the follower of an external primary is the primary."""
-    state = parse_node_state(info or client.info())
+    info = info or client.info()
+    state = dataclasses.replace(parse_node_state(info), min_replicas=query_min_replicas(client, info))
     may_follow = state.is_replica and state.priority == 0
     if may_follow and str(FOLLOWER_PORT) in client.execute_command("CONFIG", "GET", "replica-announce-port"):
         return dataclasses.replace(state, role="primary", upstream=None, source=state.upstream)
     return state
+
+
+def query_min_replicas(client: Client, info: Info) -> int:
+    """Return min-replicas-to-write, or 0 if the server does not enforce it."""
+    if "min_slaves_good_slaves" not in info:
+        return 0
+    return int(client.execute_command("CONFIG", "GET", write_block.DIRECTIVE)[1])
 
 
 def explain_following(name: str) -> Finding:

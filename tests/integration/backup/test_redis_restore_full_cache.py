@@ -146,7 +146,7 @@ def test_abandoned_restore_does_not_select_the_next_backup(network):
         job.restore()
     with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
         client.set("new", 1)
-    assert health.UNBLOCK_REMEDY in str(deployment.health())
+    assert health.UNBLOCK_REMEDY.format(operation="restore") in str(deployment.health())
 
     deployment.converge()
     client.set("new", 1)

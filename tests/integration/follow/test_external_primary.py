@@ -2,7 +2,6 @@
 
 import json
 import os
-import shutil
 import time
 from unittest import mock
 
@@ -10,18 +9,17 @@ import conda
 import pytest
 import redis
 import tally_module
-from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import job_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
 from ansible_collections.cistern.core.plugins.module_utils.redis.promotion import steps
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.observe import read_state_before_restore
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import Servers
-from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import describe_promotion
 from external_primary import MovingWriter
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment
 from local_host import ModuleFailed
+from local_promotion import assert_settled, promote, replace_machine, restart
 from local_proxy import ProxiedDeployment
 from local_redis import start_replica, start_sentinels, start_server
 from local_sentinel import SentinelDeployment
@@ -50,37 +48,12 @@ def follow(network, source, *rules, size=1, **variables):
     return Deployment(network, size, redis_mode=mode, redis_external_primary=describe(source, *rules), **variables)
 
 
-def promote(deployment, check=False, confirm=()):
-    first = deployment.instances[0]
-    options = records.dump(describe_promotion(first.role_variables()))
-    with mock.patch("signal.signal"):  # The module would replace pytest's signal handlers.
-        return first.host.run("redis_promote", {**options, "password": first.password, "confirm": [*confirm]}, check)
-
-
 def promote_under_writes(deployment, source):
     with MovingWriter(source.client(socket_timeout=0.3), deployment.instances[0].client()) as writer:
         writer.wait_for_writes("old")
         promote(deployment)
         writer.wait_for_writes("new")
     assert writer.count_lost() == 0
-
-
-def assert_settled(deployment):
-    for report in (each.observe() for each in deployment.instances):
-        assert (report.differs, report.errors, report.health.instance, report.health.deployment) == (False, [], [], [])
-    assert not any(each.observe().differs for each in deployment.sentinels)
-    assert deployment.health(timeout=30).findings == []
-
-
-def restart(instance):
-    instance.service.stop()
-    instance.service.start()
-
-
-def replace_machine(instance):
-    instance.service.kill()
-    instance.config_file.unlink()
-    shutil.rmtree(instance.data_directory)
 
 
 @pytest.mark.parametrize("size", [1, 2])

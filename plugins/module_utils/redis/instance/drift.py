@@ -12,6 +12,7 @@ from ...host.errors import ConfigRejected, Failed, LosesData, Refused
 from ...host.findings import Finding
 from .. import acl, configuration, connection, flavors, proxy, temporary_server, tls, topology
 from ..cluster.state import NodeView
+from ..health import explain_ignored_source
 from ..topology import Reason
 from . import checks, conf, health, installed, observe, replication, replication_risks, steps
 from .access import DefaultUserInUse
@@ -128,6 +129,8 @@ def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str
     found = state.acl_warnings + state.start.list_warnings()
     found += replication_risks.describe_recovery_from_replica(spec, state)
     found += _list_proxy_notes(spec.deployment_name, spec.users, _has_proxy_login(state))
+    if any(user.name == acl.PROMOTED for user in spec.users):
+        found.append(explain_ignored_source(spec.deployment_name))
     if state.undeclared_users:
         found.append(
             Finding(

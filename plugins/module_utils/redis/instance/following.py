@@ -10,7 +10,7 @@ from ...host import fs
 from ...host.errors import LosesData
 from ...host.findings import Finding
 from ...host.safety import Effect, Hazard, Risk
-from .. import acl, configuration, connection, data_sets, flavors, modules, source, topology
+from .. import acl, configuration, connection, data_sets, flavors, modules, source, topology, write_block
 from ..source_spec import Source, SourceState
 from . import replication_risks, steps
 from .observe import read_instance_state
@@ -25,12 +25,16 @@ def resolve_role(spec: InstanceSpec, seconds: float) -> InstanceSpec:
     link = connection.Link()
     state = read_instance_state(member, link, seconds)
     # A member that was down during a promotion gets the record from its peers, as does a new machine.
-    if _has_record(spec, state, link) or (
-        spec.deployment and source.is_any_promoted(spec.deployment.nodes, state.passwords or [spec.password])
+    if not state.is_retired and (
+        _has_record(spec, state, link)
+        or (spec.deployment and source.is_any_promoted(spec.deployment.nodes, state.passwords or [spec.password]))
     ):
         return replace(member, users=[*spec.users, source.PROMOTED])
+    # A retired site would otherwise accept writes just before it starts to follow.
+    reopen = write_block.format_reopen_confirmation(spec.deployment_name)
+    spec = replace(spec, confirm=[each for each in spec.confirm if each.strip() != reopen])
     if not spec.source or not _would_be_primary(member, state):
-        return member
+        return replace(spec, source=None)
     lines = spec.source.conf_lines
     text = configuration.remove_directives(spec.conf_text, configuration.list_directive_names(lines)) + lines
     return replace(spec, conf=spec.conf.with_text(text))
@@ -89,6 +93,13 @@ def _find_errors(
     is_premature = found.is_unreachable and wanted.ca and not fs.exists(wanted.certificate)
     if found.problem and (is_new or changes_login) and not is_premature:
         yield found.problem
+    if is_new and state.is_retired and not found.is_primary:
+        # After an interrupted promotion, the two sites would replicate each other.
+        yield Finding(
+            "REDIS_SOURCE_NOT_PRIMARY",
+            f"{spec.deployment_name} is retired, and cannot follow {wanted}, which is a replica",
+            "Complete cistern.core.redis_promote on the other site, and put its primary in redis_external_primary",
+        )
     if is_new and not found.problem and state.version:
         # The controller has checked all members, but perhaps before their packages were installed.
         capacity = source.Capacity(
@@ -150,6 +161,8 @@ class FollowSource(InstanceStep):
         if spec.deployment and state.view:
             peers = {spec.deployment.hosts[endpoint]: each for endpoint, each in state.view.nodes.items()}
             members = {host: data_sets.build_from_server_state(each) for host, each in peers.items()} | members
+        if write_block.identify(state.wanted.get(write_block.DIRECTIVE)) is write_block.Block.PROMOTION:
+            members = {host: data for host, data in members.items() if not self._was_promoted_from(data)}
         if lost := [f"{data} on {host}" for host, data in members.items() if self._overwrites(data)]:
             yield Risk(
                 "REDIS_SOURCE_REPLACES_DATA",
@@ -157,6 +170,12 @@ class FollowSource(InstanceStep):
                 "To keep this data, remove redis_external_primary.",
                 spec.deployment_name,
             )
+
+    def _was_promoted_from(self, data: data_sets.DataSet) -> bool:
+        """Offsets cannot show this, because pings and Sentinel's hellos advance them after the last write."""
+        found = self.found.data
+        is_successor = found.fork_offset >= 0 and found.previous_id in (data.replication_id, data.previous_id)
+        return is_successor and not data_sets.has_less_than_half_the_keys(found, data)
 
     def _overwrites(self, data: data_sets.DataSet) -> bool:
         # The members are queried after the source, so a member with the same history may seem to be ahead.

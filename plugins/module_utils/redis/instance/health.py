@@ -7,6 +7,7 @@ from collections.abc import Iterable, Mapping
 
 from ...host.findings import Finding
 from .. import topology
+from ..health import explain_retirement
 from ..info import Info
 from ..topology import Deployment
 from .results import InstanceHealth
@@ -27,6 +28,8 @@ def check_instance(spec: InstanceSpec, state: InstanceState) -> InstanceHealth:
         own.append(Finding("REDIS_SOURCE_LINK_DOWN", problem, "See the logs of both servers").as_warning())
     if state.following and state.source and state.source.problem:
         own.append(state.source.problem.as_warning())
+    if state.is_retired and state.online_replicas is not None and not spec.source:
+        own.append(explain_retirement(spec.deployment_name).as_warning())
     shared = _check_deployment(spec.deployment, state) if spec.deployment else []
     return InstanceHealth(instance=own, deployment=shared, following=state.following)
 

@@ -27,7 +27,7 @@ from .. import (
 )
 from ..connection import Client, Link
 from ..topology import Deployment, NodeState, View
-from . import health, persistence
+from . import health, persistence, retirement
 from .spec import InstanceSpec
 from .state import InstanceState, Settings
 
@@ -68,14 +68,14 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
     state = _add_data_files(spec, _add_acl_users(spec, state, link.client))
     state = _add_source(spec, state, link.client)
     if not spec.deployment:
-        return state
+        return retirement.keep_block(spec, state)
     # Import lazily: other hosts would compile these files for nothing.
     from ..start_guard.state import compare_data_files_with_last_shutdown
 
     state = replace(state, data_origin=compare_data_files_with_last_shutdown(spec.unit, state.current))
     if spec.deployment.traits.has_slots:
         return _add_cluster_node(spec, spec.deployment, state, link.client) if link.client else state
-    return _add_other_members(spec, spec.deployment, state, link.client, seconds)
+    return retirement.keep_block(spec, _add_other_members(spec, spec.deployment, state, link.client, seconds))
 
 
 def _read_unit_state_after_shutdown(unit: str, conf_text: str) -> systemd.UnitState:

@@ -9,7 +9,7 @@ from ...host.startup import RepairAccess
 from ...host.steps import EnableUnit, ReloadSystemd
 from .. import acl, certificates, configuration, data_files, restarts, topology
 from ..restarts import RestartReason
-from . import access, replication, steps
+from . import access, replication, retirement, steps
 from .persistence import needs_aof_rewrite
 from .setting_risks import get_settings_after_change
 from .spec import InstanceSpec
@@ -24,6 +24,7 @@ RESERVED_DESCRIPTORS = 32
 
 def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
     """Return the ordered steps that make the Redis instance match the inventory, or [] if it already does."""
+    retirement.refuse_unconfirmed_reopening(spec, state)
     planned = _plan_kernel_settings(spec, state)
     planned += map(acl.GeneratePassword, state.users_without_password)
     planned += _plan_other_files(spec, state)

@@ -323,7 +323,7 @@ def _find_blocked_write_risks(change: _Change) -> Iterator[Risk]:
             spec.deployment_name,
         )
 
-    required = count_required_replicas(new)
+    required = 0 if state.is_retired else count_required_replicas(new)
     if required > count_required_replicas(old) and required > (available := _count_available_replicas(spec, state)):
         yield build_blocked_write_risk(
             f"writes: min-replicas-to-write is {required}, and {available} replicas are available",

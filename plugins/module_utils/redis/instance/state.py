@@ -9,6 +9,7 @@ from ...host.files import FileState
 from ...host.findings import Finding
 from ...host.startup import StartCheck
 from ...host.systemd import UnitState
+from .. import write_block
 from ..acl import Permissions
 from ..cluster.state import NodeView
 from ..data_files import DataFiles
@@ -111,6 +112,11 @@ class InstanceState:
     client_certificate_renewal: Finding | None = None
     # Whether the certificate or the CAs have changed since the server loaded them.
     has_unloaded_certificates: bool = False
+
+    @property
+    def is_retired(self) -> bool:
+        """Whether the instance must have the write block of a retired site; see retirement.py."""
+        return write_block.is_retired(self.wanted.get(write_block.DIRECTIVE))
 
     def get_text(self, path: str) -> str:
         """Return the content of an observed file, or "" if it is missing."""

@@ -21,7 +21,7 @@ from .. import acl, configuration, connection, data_files, flavors, runtime, tls
 from ..connection import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
 from ..topology import Deployment, Node
-from . import persistence, replication_risks, rollback, setting_risks
+from . import persistence, replication_risks, retirement, rollback, setting_risks
 from .observe import describe_stuck_shutdown
 from .spec import InstanceSpec
 from .state import InstanceState, Settings
@@ -170,7 +170,7 @@ class WriteConfig(InstanceStep):
 
     def build_text(self, spec: InstanceSpec, state: InstanceState) -> str:
         """Return the file's new content, including its passwords."""
-        text = spec.conf_text
+        text = retirement.add_block_to_config(spec.conf_text, state) if state.is_retired else spec.conf_text
         if self.appendonly:
             text = configuration.remove_directives(text, ["appendonly"]) + f"appendonly {self.appendonly}\n"
         # With an ACL file, redis.conf must not contain users.

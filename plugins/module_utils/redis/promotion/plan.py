@@ -8,17 +8,22 @@ from collections.abc import Iterator
 from ...host.endpoint import Endpoint
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import health, topology
+from .. import topology, write_block
+from ..write_block import Block
 from . import steps
 from .spec import PromotionSpec, PromotionState
 from .steps import PromotionStep
+
+SHUTDOWN_ORDER = "stop and disable its Sentinels first, then its replicas, and then the primary"
 
 
 def plan_promotion(spec: PromotionSpec, state: PromotionState) -> list[PromotionStep]:
     """Return the steps in order. Raises Refused."""
     if obstacle := next(_find_obstacles(spec, state), None):
         raise Refused(obstacle)
-    planned: list[PromotionStep] = []
+    planned: list[PromotionStep] = [
+        steps.RetireReplica(endpoint, value) for endpoint, value in state.source_replicas.items() if value is not None
+    ]
     if state.can_pause:
         # If the follower does not catch up, the source's clients notice only a delay.
         planned += [steps.PauseWrites(steps.SHORT_PAUSE_SECONDS), steps.CatchUp()]
@@ -52,6 +57,9 @@ def _find_obstacles(spec: PromotionSpec, state: PromotionState) -> Iterator[Find
             f"{spec.source} is a replica, so pausing it would not stop the writes",
             "Put its primary in redis_external_primary, and run cistern.core.redis first",
         )
+    if (block := write_block.identify(state.source_min_replicas)) in (Block.RESTORE, Block.SWITCHOVER):
+        problem = f"a {block.name.lower()} has blocked writes on {spec.source}"
+        yield Finding("PROMOTION_SOURCE_BUSY", problem, "Complete that operation first")
     if node.is_loading or not (state.source.problem or node.is_link_up):
         problem = f"{host} has not synchronized with {spec.source}"
         yield Finding("PROMOTION_NOT_IN_SYNC", problem, "See its log, and rerun when cistern.core.doctor shows the lag")
@@ -90,21 +98,28 @@ def advise(spec: PromotionSpec, state: PromotionState) -> list[str]:
     elif state.can_pause:
         old = (
             f"{spec.source} stays paused for {steps.LONG_PAUSE_SECONDS // 60} minutes, or until CLIENT UNPAUSE or a "
-            "failover. It then accepts the waiting writes, which are lost. Shut it down first, with any Sentinels."
+            f"failover. It then accepts the waiting writes, which are lost. Before that, {SHUTDOWN_ORDER}."
+        )
+    elif state.source.problem:
+        old = (
+            f"{spec.source} was not reached, and accepts writes when it returns. Keep its clients away until you have "
+            f"run CONFIG SET {steps.MIN_REPLICAS} {Block.OPERATOR.value} and CONFIG REWRITE on it and on its replicas, "
+            f"or {SHUTDOWN_ORDER}. See docs/redis/two-sites.md."
         )
     else:
-        old = f"{spec.source} is not paused, and any further write to it is lost. Shut it down."
+        old = f"{spec.source} is not paused, and any further write to it is lost. Now {SHUTDOWN_ORDER}."
     return [old, _advise_clients(spec, state.follower)]
 
 
 def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) -> list[str]:
     """Like advise(), after the promotion. `min_replicas` is the source's current value, or 0 if it is unknown."""
-    if min_replicas >= health.MIN_REPLICAS_OFFSET:
-        old = _describe_rejection(spec, min_replicas % health.MIN_REPLICAS_OFFSET)
+    if write_block.is_retired(min_replicas):
+        old = _describe_rejection(spec, min_replicas)
     else:
         old = (
-            f"{spec.source} may accept writes, which this deployment does not receive. Shut it down, unless you have "
-            f"moved the clients back. If the promotion paused it, the pause ends {steps.LONG_PAUSE_SECONDS // 60} "
+            f"{spec.source} may accept writes, which this deployment does not receive. Unless you have moved the "
+            f"clients back, {SHUTDOWN_ORDER}. "
+            f"If the promotion paused it, the pause ends {steps.LONG_PAUSE_SECONDS // 60} "
             "minutes after the promotion, or with CLIENT UNPAUSE."
         )
     primaries = [endpoint for endpoint, each in view.nodes.items() if each.is_primary]
@@ -113,9 +128,21 @@ def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) ->
 
 def _describe_rejection(spec: PromotionSpec, previous: int) -> str:
     return (
-        f"{spec.source} rejects writes until it restarts or fails over, or until you run CONFIG SET "
-        f"{steps.MIN_REPLICAS} {previous} there. It still serves reads, with old data."
+        f"{spec.source} is retired: it rejects writes, and serves reads with old data. If Cistern manages it, see "
+        f"docs/redis/two-sites.md. Otherwise {SHUTDOWN_ORDER}; or, to roll back, run CONFIG SET "
+        f"{steps.MIN_REPLICAS} {write_block.remove(previous)} and CONFIG REWRITE on it and on its replicas."
     )
+
+
+def describe_gaps(state: PromotionState, unsaved: list[str]) -> Iterator[str]:
+    """Yield a warning for each event that would end the write block of the source's site."""
+    remedy = "Run cistern.core.redis on that site now, or shut it down"
+    if missed := [endpoint for endpoint, value in state.source_replicas.items() if value is None]:
+        problem = f"the login cannot block the replicas at {', '.join(missed)}, which accept writes after a failover"
+        yield str(Finding("PROMOTION_REPLICA_NOT_BLOCKED", problem, remedy))
+    if unsaved:
+        problem = f"CONFIG REWRITE failed at {', '.join(unsaved)}, so a restart ends the write block there"
+        yield str(Finding("PROMOTION_BLOCK_NOT_SAVED", problem, remedy))
 
 
 def _advise_clients(spec: PromotionSpec, primary: str) -> str:

@@ -40,8 +40,10 @@ class PromotionState:
     source: SourceState
     # Whether the source accepts CLIENT PAUSE WRITE.
     can_pause: bool = False
-    # The source's own min-replicas-to-write, or None if raising it is forbidden or would not stop all writes.
+    # The source's current min-replicas-to-write, or None if raising it is forbidden or would not stop all writes.
     source_min_replicas: int | None = None
+    # The same for each of the source's own replicas, by endpoint. None also if the replica is unreachable.
+    source_replicas: dict[str, int | None] = field(default_factory=dict)
     # The follower's min-replicas-to-write and maxmemory, and the memory that it needs as a primary.
     min_replicas: int = 0
     maxmemory: int = 0

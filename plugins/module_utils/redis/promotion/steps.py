@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import contextlib
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 
 from ...host import wait
@@ -12,8 +12,9 @@ from ...host.findings import Finding
 from ...host.formatting import format_size
 from ...host.quoting import format_extra_variable
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import connection, health, source, topology
+from .. import connection, source, topology, write_block
 from ..connection import Client
+from ..write_block import Block
 from .spec import Monitor, PromotionSpec, PromotionState
 
 CATCH_UP_SECONDS = 2
@@ -21,7 +22,7 @@ CATCH_UP_SECONDS = 2
 SHORT_PAUSE_SECONDS = 5
 LONG_PAUSE_SECONDS = 3600
 REPLICAS_SECONDS = 10
-MIN_REPLICAS = "min-replicas-to-write"
+MIN_REPLICAS = write_block.DIRECTIVE
 STOPS_WRITES = Hazard(Effect.BLOCKS_WRITES, safeguard="This is the purpose of the operation, and a failure undoes it.")
 
 
@@ -32,6 +33,12 @@ class Servers:
         self.spec = spec
         self.endpoint = endpoint
         self.follower = self.connect(endpoint, connection.COMMAND_TIMEOUT_SECONDS)
+        # The servers of the source's site that could not save the write block to their configuration files.
+        self.unsaved: list[str] = []
+
+    def connect_to_old_site(self, endpoint: str) -> source.SourceConnection:
+        host, port = endpoint.rsplit(" ", 1)
+        return source.SourceConnection(replace(self.spec.source, host=host, port=int(port)))
 
     def connect(self, endpoint: str, seconds: float) -> Client:
         address, port = endpoint.split(" ")
@@ -82,9 +89,33 @@ class RejectWrites(PromotionStep):
         return "make the external primary reject writes"
 
     def apply(self, target: Servers) -> None:
-        target.source.call("CONFIG", "SET", MIN_REPLICAS, health.MIN_REPLICAS_OFFSET + self.previous)
+        target.source.call("CONFIG", "SET", MIN_REPLICAS, _add_block(self.previous))
         # The paused writes now fail. Without this command, they do so when the pause expires.
         target.source.try_command("CLIENT", "UNPAUSE")
+        if target.source.try_command("CONFIG", "REWRITE"):
+            target.unsaved.append(target.spec.source.endpoint)
+
+
+@dataclass(frozen=True)
+class RetireReplica(PromotionStep):
+    """The block takes effect if the source's site fails over to this replica."""
+
+    code, hazard = "PROMOTION_RETIRE_REPLICA", STOPS_WRITES
+    endpoint: str
+    previous: int
+
+    def describe(self) -> str:
+        return f"make the external primary's replica {self.endpoint} reject writes after a failover"
+
+    def apply(self, target: Servers) -> None:
+        with target.connect_to_old_site(self.endpoint) as link:
+            link.call("CONFIG", "SET", MIN_REPLICAS, _add_block(self.previous))
+            if link.try_command("CONFIG", "REWRITE"):
+                target.unsaved.append(self.endpoint)
+
+
+def _add_block(value: int) -> int:
+    return value if write_block.is_retired(value) else Block.PROMOTION.add_to(value)
 
 
 @dataclass(frozen=True)
@@ -154,10 +185,12 @@ class Promote(PromotionStep):
 
 
 def _record(client: Client, *commands: tuple[object, ...]) -> None:
-    """Record the promotion on a member. One transaction runs `commands` and saves both."""
+    """Record the promotion on a member, and lift its write block. One transaction also runs `commands` and saves."""
     save = [("ACL", "SAVE")] if client.execute_command("CONFIG", "GET", "aclfile")[1] else []
     record = ("ACL", "SETUSER", source.PROMOTED.name, source.PROMOTED.rules)
-    client.execute_transaction(*commands, record, *save, ("CONFIG", "REWRITE"))
+    regular = write_block.remove(client.execute_command("CONFIG", "GET", MIN_REPLICAS)[1])
+    reopen = ("CONFIG", "SET", MIN_REPLICAS, regular)
+    client.execute_transaction(*commands, reopen, record, *save, ("CONFIG", "REWRITE"))
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from ...host import files, fs, systemd
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import configuration, connection, data_files, flavors, runtime, tls, topology
+from .. import configuration, connection, data_files, flavors, runtime, tls, topology, write_block
 from ..cluster.observe import Nodes
 from ..connection import Client, parse_pairs
 from ..sentinel.conf import parse_config
@@ -110,7 +110,7 @@ def _query_min_replicas_to_write(endpoint: str, passwords: Sequence[str]) -> int
     address, port = endpoint.rsplit(" ", 1)
     client = connection.connect_remote(address, port, passwords, topology.TIMEOUT)
     settings = parse_pairs(client.execute_command("CONFIG", "GET", "min-replicas-*"))
-    return int(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
+    return write_block.remove(settings["min-replicas-to-write"]) if int(settings["min-replicas-max-lag"]) else 0
 
 
 def _refuse_other_flavor(unit: str) -> None:

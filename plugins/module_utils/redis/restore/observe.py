@@ -10,11 +10,11 @@ from dataclasses import dataclass, field, replace
 from ...host import fs, records, wait
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import runtime, topology
+from .. import health, runtime, topology, write_block
 from ..connection import ERRORS, parse_pairs
-from ..health import MIN_REPLICAS_OFFSET
 from ..switchover.observe import Servers
 from ..topology import Decision, View
+from ..write_block import Block
 from .server import ADDRESS
 from .spec import RestoreSpec
 
@@ -63,6 +63,8 @@ def read_state_before_restore(servers: Servers, me: str, directory: str, seconds
         down_after={endpoint: _read_sentinel_down_after(servers, endpoint) for endpoint in view.sentinels},
         journal=read_journal(directory),
     )
+    if write_block.is_retired(state.settings.get(REPLICAS)):
+        raise Refused(health.explain_retirement(servers.deployment.name))
     return state if is_restore_pending(state, me) else replace(state, journal=None)
 
 
@@ -77,7 +79,7 @@ def is_restore_pending(state: RestoreState, me: str) -> bool:
     if not state.settings:  # The plan refuses an unreachable instance.
         return True
     follows_backup = (upstream or "").startswith(f"{ADDRESS} ")
-    return follows_backup or int(state.settings[REPLICAS]) >= MIN_REPLICAS_OFFSET
+    return follows_backup or write_block.identify(state.settings[REPLICAS]) is Block.RESTORE
 
 
 def _query_monitor(servers: Servers, endpoint: str) -> dict[str, str]:

@@ -20,9 +20,9 @@ from __future__ import annotations
 from ...host import safety
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import topology
-from ..health import MIN_REPLICAS_OFFSET
+from .. import topology, write_block
 from ..topology import Deployment
+from ..write_block import Block
 from .observe import REPLICAS, Journal, RestoreState
 from .run import DOWN_AFTER_OFFSET_MS
 from .spec import RestoreSpec
@@ -69,16 +69,16 @@ def plan_restore(spec: RestoreSpec, state: RestoreState) -> list[RestoreStep]:
     min_replicas = int(state.settings[REPLICAS])
     steps: list[RestoreStep] = [FetchBackup(backup, host)]
     steps += [SuspendFailover(each, value) for each, value in timeouts.items() if value < DOWN_AFTER_OFFSET_MS]
-    if min_replicas < MIN_REPLICAS_OFFSET:
+    if write_block.identify(min_replicas) is not Block.RESTORE:
         steps.append(BlockWrites(host, min_replicas))
     # A restart ends the write block of an interrupted restore, so the server may have new data.
-    if min_replicas < MIN_REPLICAS_OFFSET or not (state.journal and state.journal.snapshot):
+    if write_block.identify(min_replicas) is not Block.RESTORE or not (state.journal and state.journal.snapshot):
         steps.append(SaveCurrentData(host))
     steps += [
         LoadSelectedKeys(backup, host) if spec.is_filtered else LoadBackup(backup, host),
         WaitForReplicas(replicas) if replicas else WaitForDisk(host),
         CompareData([host, *replicas]),
-        AllowWrites(host, min_replicas % MIN_REPLICAS_OFFSET),
+        AllowWrites(host, write_block.remove(min_replicas)),
     ]
     steps += [ResumeFailover(each, value % DOWN_AFTER_OFFSET_MS) for each, value in timeouts.items()]
     safety.refuse_unconfirmed_risks(steps, spec, state, spec.confirm)

@@ -15,11 +15,12 @@ from ...host.findings import Finding
 from ...host.interruption import RunEnded, require_active_run
 from ...host.programs import BackupJobRunner, SizeDrop
 from ...host.quoting import format_extra_variable
+from .. import write_block
 from ..backups import Backup, FetchRequest
 from ..connection import ERRORS, Client
-from ..health import MIN_REPLICAS_OFFSET
 from ..info import Database
 from ..switchover.observe import Servers
+from ..write_block import Block
 from . import observe
 from .file_source import FileSource
 from .observe import REPLICAS, Journal, RestoreState
@@ -183,8 +184,8 @@ class Run(BaseRun[RestoreState, "Run"]):
     def _register_undo_for_interrupted_run(self) -> None:
         """Register rollback actions for the temporary settings that an interrupted restore has left behind."""
         min_replicas = int(self.state.settings[REPLICAS])
-        if min_replicas >= MIN_REPLICAS_OFFSET:
-            self.undo.append(functools.partial(self.set_min_replicas, min_replicas % MIN_REPLICAS_OFFSET))
+        if write_block.identify(min_replicas) is Block.RESTORE:
+            self.undo.append(functools.partial(self.set_min_replicas, write_block.remove(min_replicas)))
         for endpoint, timeout in self.state.down_after.items():
             if timeout and timeout >= DOWN_AFTER_OFFSET_MS:
                 self.undo.append(
@@ -228,7 +229,10 @@ class Run(BaseRun[RestoreState, "Run"]):
             # A signal may have interrupted a command on the existing connection.
             client = self.servers.connect(self.spec.me, COMMAND_TIMEOUT_SECONDS)
             is_primary = client.info("replication").is_primary
-            if not is_primary or int(client.execute_command("CONFIG", "GET", REPLICAS)[1]) >= MIN_REPLICAS_OFFSET:
+            if (
+                not is_primary
+                or write_block.identify(client.execute_command("CONFIG", "GET", REPLICAS)[1]) is Block.RESTORE
+            ):
                 state = f"Writes to {host} are blocked"
             else:
                 state = f"Writes to {host} are no longer blocked, and its data may be incomplete"

@@ -15,9 +15,9 @@ from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import flavors, runtime, topology
 from ..backups import MANIFEST, MAX_MANIFEST_BYTES, Backup, FetchRequest, FetchResult, SaveResult
 from ..connection import Client
-from ..health import MIN_REPLICAS_OFFSET
 from ..info import Database
 from ..topology import Node
+from ..write_block import Block
 from . import observe, risks, server
 from .file_source import EMPTY_RDB, FileSource
 from .observe import RestoreState
@@ -128,7 +128,7 @@ class BlockWrites(RestoreStep):
         if int(run.state.settings[LAG]) == 0:  # A lag of 0 disables min-replicas-to-write.
             problem = f"Cannot block writes during the restore because {LAG} is 0; set it to a positive value"
             raise Refused(Finding("RESTORE_CANNOT_BLOCK_WRITES", problem))
-        run.set_min_replicas(self.min_replicas + MIN_REPLICAS_OFFSET)
+        run.set_min_replicas(Block.RESTORE.add_to(self.min_replicas))
 
 
 @dataclass(frozen=True)

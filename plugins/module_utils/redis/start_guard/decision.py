@@ -7,7 +7,7 @@ import enum
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from .. import data_sets
+from .. import data_sets, write_block
 from ..data_sets import DataSet, Newest
 from . import state
 
@@ -39,6 +39,7 @@ class Peer:
     # in a cluster: whether a majority of the primaries responds, and whether an election would have ended by now
     has_voters: bool = True
     is_election_overdue: bool = False
+    min_replicas: int = 0
 
 
 @dataclass(frozen=True)
@@ -68,6 +69,12 @@ def decide_start_action(situation: Situation) -> Decision:
         if situation.is_replica
         else _decide_whether_primary_may_start(situation)
     )
+
+
+def find_block_of_peers(peers: list[Peer]) -> write_block.Block:
+    """Return the write block of the primary or, without a primary, of any replica."""
+    deciding = [peer for peer in peers if peer.is_primary] or peers
+    return write_block.identify(max((peer.min_replicas for peer in deciding), default=0))
 
 
 def _decide_to_wait_for_loading_peer(peer: Peer) -> Decision:

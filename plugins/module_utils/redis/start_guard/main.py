@@ -22,10 +22,10 @@ from typing import IO
 
 from ...host import fs, records, sandbox, wait
 from ...host.findings import Finding
-from .. import configuration, data_files, data_sets, flavors, modes
+from .. import configuration, data_files, data_sets, flavors, modes, write_block
 from ..connection import LibraryMissing
 from . import state
-from .decision import Action, Decision, Situation, decide_start_action
+from .decision import Action, Decision, Situation, decide_start_action, find_block_of_peers
 from .peers import ERRORS, Peers
 
 POLL_SECONDS = 0.5
@@ -77,6 +77,8 @@ class Guard:
             if request == state.OVERRIDE:
                 break
             found, missing = peers.query_other_instances()
+            if not request:  # A run has already decided, and may be reopening the site.
+                self.copy_retirement(find_block_of_peers(found))
             elapsed = time.monotonic() - began
             data = dataclasses.replace(own, age=files.age_seconds + int(elapsed))
             situation = Situation(data, found, missing, *kind, request, elapsed >= self.job.timeout)
@@ -109,6 +111,15 @@ class Guard:
         )
         self.make_safety_copy(is_confirmed=True)
         return True
+
+    def copy_retirement(self, block: write_block.Block) -> None:
+        """Add the peers' write block to redis.conf if the site was retired while this member was down."""
+        name = write_block.DIRECTIVE
+        if write_block.is_retired(block.value) and not write_block.is_retired(self.settings.get(name)):
+            self.settings[name] = str(block.add_to(self.settings.get(name, 0)))
+            with fs.open(self.job.conf, "a", encoding="utf-8") as file:
+                file.write(f"\n{name} {self.settings[name]}\n")
+            self.log(Finding("REDIS_START_RETIRED", "Starting with writes blocked, because this site is retired."))
 
     def report_blocked_start(self, reason: str, waits_for: Sequence[str] = ()) -> None:
         finding = Finding(

@@ -41,6 +41,7 @@ class _Reply:
     node_id: str = ""
     # The IDs of the nodes that it lists with slots. Only these vote in a failover.
     voters: frozenset[str] = frozenset()
+    min_replicas: int = 0
 
 
 class Peers:
@@ -96,7 +97,7 @@ class Peers:
                         voters = frozenset(name for name, node in table.entries.items() if node.slots)
                         reply = replace(reply, node=table.entries[table.own_id], node_id=table.own_id, voters=voters)
                 self.reached[host] = endpoint
-                return reply
+                return replace(reply, min_replicas=topology.query_min_replicas(client, reply.info))
         return None
 
     def _build_peer(self, host: str, reply: _Reply, running: set[str]) -> Peer | None:
@@ -110,7 +111,9 @@ class Peers:
         if not self.is_cluster:
             is_upstream = self._has_endpoint(host, self.settings["replicaof"])
             linked_to = (state.upstream or "") if state.is_link_up else ""
-            return Peer(host, data, is_primary, is_loading, is_follower, is_upstream, linked_to)
+            return Peer(
+                host, data, is_primary, is_loading, is_follower, is_upstream, linked_to, min_replicas=reply.min_replicas
+            )
         shard = self.myself.primary_id or self.node_id
         endpoints = [node.endpoint for name, node in self.nodes.items() if shard in (name, node.primary_id)]
         if not is_follower and not any(self._has_endpoint(host, endpoint) for endpoint in endpoints):

@@ -7,10 +7,18 @@ from collections.abc import Iterator, Sequence
 from ...host import safety
 from ...host.errors import Refused
 from ...host.findings import Finding, format_all
-from .. import topology
+from .. import topology, write_block
 from ..topology import Deployment, Node, View
 from . import steps
-from .spec import NO_MIN_REPLICAS_OFFSET, PING, REPLICAS, TEMPORARY_OFFSET, MonitorState, SwitchoverState
+from .spec import (
+    NO_MIN_REPLICAS_OFFSET,
+    PING,
+    REPLICAS,
+    TEMPORARY_OFFSET,
+    MonitorState,
+    SwitchoverState,
+    compute_original_value,
+)
 from .steps import SwitchoverStep
 
 
@@ -52,6 +60,7 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
         cleanup.append(steps.WaitForSync())
     if target == state.primary:
         return cleanup
+    _require_same_write_block(deployment, state)
     ignored = recovering | (state.down - {target})
     others = {endpoint: each for endpoint, each in state.nodes.items() if endpoint not in ignored}
     if problems := topology.find_replication_problems(deployment, View(others), state.primary):
@@ -61,6 +70,20 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
     if deployment.traits.has_sentinels:
         return cleanup + _plan_with_sentinel(deployment, chosen, state, primary, candidates)
     return cleanup + _plan_without_sentinel(deployment, chosen or _rank(state, candidates)[0], state, primary)
+
+
+def _require_same_write_block(deployment: Deployment, state: SwitchoverState) -> None:
+    """Raise Refused if another primary would lift the write block of another operation, or bring it into effect."""
+    blocked = [
+        deployment.hosts[endpoint]
+        for endpoint, settings in state.settings.items()
+        if write_block.identify(compute_original_value(REPLICAS, settings[REPLICAS]))
+    ]
+    if 0 < len(blocked) < len(state.settings):
+        problem = f"a restore or another site's promotion has blocked writes on {', '.join(blocked)} only"
+        raise Refused(
+            Finding("SWITCHOVER_WRITES_BLOCKED", problem, "Complete that operation, or run cistern.core.redis")
+        )
 
 
 def _list_candidates(deployment: Deployment, target: Node | None, state: SwitchoverState) -> list[Node]:
@@ -117,8 +140,8 @@ def _plan_cleanup_after_interruption(nodes: dict[str, Node], state: SwitchoverSt
         if settings[PING] >= NO_MIN_REPLICAS_OFFSET and settings[REPLICAS] == 1:
             yield steps.RestoreSetting(nodes[endpoint], REPLICAS, 0)
         for name, value in settings.items():
-            if value >= TEMPORARY_OFFSET:
-                yield steps.RestoreSetting(nodes[endpoint], name, value % TEMPORARY_OFFSET)
+            if value != (original := compute_original_value(name, value)):
+                yield steps.RestoreSetting(nodes[endpoint], name, original)
 
 
 def _get_priority(state: SwitchoverState, node: Node) -> int:

@@ -15,7 +15,7 @@ from .. import proxy, topology
 from ..connection import ERRORS, Client
 from ..topology import Node
 from .observe import Servers
-from .spec import LAG, NO_MIN_REPLICAS_OFFSET, PING, REPLICAS, TEMPORARY_OFFSET, SwitchoverState
+from .spec import LAG, NO_MIN_REPLICAS_OFFSET, PING, REPLICAS, TEMPORARY_OFFSET, SwitchoverState, compute_original_value
 
 # Milliseconds. A pause also blocks Sentinel's messages, so the first one is too short to trigger failure detection.
 SHORT_PAUSE, LONG_PAUSE = 3000, 60000
@@ -107,13 +107,13 @@ class Run:
         original = self.settings[endpoint]
         if changes := {name: value for name, value in settings.items() if value != original[name]}:
             self.changed[endpoint] = {
-                **{name: original[name] % TEMPORARY_OFFSET for name in changes},
+                **{name: self.get_original_setting(endpoint, name) for name in changes},
                 **self.changed.get(endpoint, {}),
             }
             self.servers.execute_transaction(endpoint, *build_config_commands(changes))
 
     def get_original_setting(self, endpoint: str, name: str) -> int:
-        return self.settings[endpoint][name] % TEMPORARY_OFFSET
+        return compute_original_value(name, self.settings[endpoint][name])
 
     def set_min_replicas_to_write(self, endpoint: str, minimum: int) -> None:
         """Make a server reject writes unless it has at least `minimum` replicas.

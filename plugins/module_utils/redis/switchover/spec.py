@@ -7,14 +7,22 @@ from typing import Annotated
 
 from ...host import versions
 from ...host.records import OPAQUE, Secret
+from .. import write_block
 from ..topology import Decision, Deployment, Reason, View
 
 # A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
-# makes a replica the last choice (replica-priority), blocks writes (REPLICAS) and disables pings (PING).
+# makes a replica the last choice (replica-priority) and disables pings (PING). For REPLICAS, see write_block.py.
 TEMPORARY_OFFSET = 1000000
 # The offset of PING on a primary whose min-replicas-to-write was 0. Its temporary value, 1, cannot carry an offset.
 NO_MIN_REPLICAS_OFFSET = 2 * TEMPORARY_OFFSET
 REPLICAS, LAG, PING = "min-replicas-to-write", "min-replicas-max-lag", "repl-ping-replica-period"
+
+
+def compute_original_value(name: str, value: int) -> int:
+    """Return a setting without the changes of a switchover. The write block of another operation stays."""
+    if name != REPLICAS:
+        return value % TEMPORARY_OFFSET
+    return write_block.remove(value) if write_block.identify(value) is write_block.Block.SWITCHOVER else value
 
 
 @dataclass(frozen=True)

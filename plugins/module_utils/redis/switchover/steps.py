@@ -14,6 +14,7 @@ from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import data_sets, proxy, topology
 from ..topology import Deployment, Node, NodeState
+from ..write_block import Block
 from .run import LONG_PAUSE, POLL_SECONDS, SHORT_PAUSE, Failover, Run, build_config_commands
 from .spec import REPLICAS, TEMPORARY_OFFSET, SwitchoverState
 
@@ -167,7 +168,7 @@ class RejectWrites(StopWrites):
     def apply(self, target: Run) -> None:
         self.prepare(target)
         endpoint = self.node.endpoint
-        target.set_min_replicas_to_write(endpoint, TEMPORARY_OFFSET + target.get_original_setting(endpoint, REPLICAS))
+        target.set_min_replicas_to_write(endpoint, Block.SWITCHOVER.add_to(target.settings[endpoint][REPLICAS]))
 
 
 @dataclass(frozen=True)

@@ -125,6 +125,9 @@ __doctor_findings:
   REDIS_REPLICA_LAGGING: {severity: warning, topic: Replication, means: replication lag is high}
   REDIS_TOO_FEW_REPLICAS: {severity: critical, topic: Replication, means: the primary rejects writes because too few replicas are in sync, fails_run: true}
   REPLICATION_FULL_SYNC_REPEATED: {severity: warning, topic: Replication, means: a replica began three full syncs within an hour}
+  REDIS_SITE_RETIRED: {severity: warning, topic: Replication, means: the deployment rejects writes because another site was promoted}
+  REDIS_SITE_PARTLY_RETIRED: {severity: warning, topic: Replication, means: only some members have the write block of a retired site}
+  REDIS_SOURCE_IGNORED: {severity: note, topic: Replication, means: a promoted deployment ignores its external primary}
   REDIS_SOURCE_FOLLOWED: {severity: note, topic: Replication, means: the deployment follows an external primary with the lag shown}
   REDIS_SOURCE_LINK_DOWN: {severity: warning, topic: Replication, means: the link to the external primary is down}
   REPLICATION_UNKNOWN_REPLICA: {severity: warning, topic: Replication, means: a connected replica is not in the inventory}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ....module_utils.host.formatting import format_size
-from ....module_utils.redis import topology
+from ....module_utils.redis import acl, health, topology, write_block
 from ....module_utils.redis.info import Info
 from ....module_utils.redis.topology import NodeState, View
 from ...redis.deployments import Deployment
@@ -28,6 +28,7 @@ REPEATED_FULL_SYNCS = 3
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for deployment in case.deployments.values():
         infos, hosts = collect_info_by_host(case, deployment), deployment.hosts
+        yield from _check_site(case, deployment, infos)
         for host in infos:
             yield from _check_source(case, host)
         for host, info in infos.items() if deployment.traits.linked else ():
@@ -104,6 +105,27 @@ def find_follower(case: Diagnosis, deployment: Deployment) -> str:
     """Return the host that follows an external primary, or ""."""
     states = (case.get_evidence(host).redis for host in deployment.instance_hosts)
     return max((state.deployment.follower for state in states if state and state.deployment), default="")
+
+
+def _check_site(case: Diagnosis, deployment: Deployment, infos: Mapping[str, Info]) -> Iterator[DoctorFinding]:
+    """Report the write block of a retired site, and a redis_external_primary that has no effect."""
+    if find_follower(case, deployment):
+        return
+    states = {host: state for host in infos if (state := case.get_evidence(host).redis)}
+    retired = [host for host, each in states.items() if write_block.is_retired(each.config.get(write_block.DIRECTIVE))]
+    for host in find_primaries(case, deployment):
+        fix = case.format_reprovision_command(host)
+        if host in retired:
+            text = "The site is retired and rejects writes, because another site was promoted in its place."
+            evidence = {"next": health.explain_retirement(deployment.name).remedy}
+            yield case.make_finding("REDIS_SITE_RETIRED", host, text, evidence, fix)
+        elif acl.PROMOTED in states[host].users and case.get_instance(host).external_primary:
+            text = "redis_external_primary is ignored, because the deployment was promoted."
+            evidence = {"next": health.explain_ignored_source(deployment.name).remedy}
+            yield case.make_finding("REDIS_SOURCE_IGNORED", host, text, evidence, fix)
+        if deployment.traits.replicated and 0 < len(retired) < len(states):
+            text = "Only some members have the write block of a retired site, so a failover can start or stop writes."
+            yield case.make_finding("REDIS_SITE_PARTLY_RETIRED", host, text, {"blocked": join_names(retired)}, fix)
 
 
 def _check_source(case: Diagnosis, host: str) -> Iterator[DoctorFinding]:
