@@ -80,6 +80,7 @@ drill: setup-test       ## Measure data loss and downtime under faults; updates 
 	@python tests/drill/proxy.py
 	@python tests/drill/large.py
 	@python tests/drill/follow.py
+	@python tests/drill/sites.py
 	@python tests/drill/citus_downtime.py
 	@python tests/drill/citus_ha.py
 	@python tests/drill/citus_ha_application.py

@@ -64,6 +64,7 @@ nav:
           - redis/modules.md
           - redis/switchover.md
           - redis/follow.md
+          - redis/two-sites.md
           - redis/restart.md
           - redis/upgrade.md
           - redis/valkey.md

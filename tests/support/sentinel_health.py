@@ -25,6 +25,7 @@ def is_healthy(client, name, replicas=2, peers=2):
     links = [
         (replica["flags"], replica["role-reported"], replica["master-link-status"])
         for replica in _query_sentinel(client, "REPLICAS", name)
+        if replica["port"] != "1"  # The follower of another site.
     ]
     # After a failover, Valkey 9.1 keeps the flag that records a peer's report about the former primary.
     peer_flags = [peer["flags"].replace(",master_down", "") for peer in _query_sentinel(client, "SENTINELS", name)]

@@ -48,7 +48,7 @@ argument_specs:
       redis_external_primary:
         description:
           - A Redis outside the inventory that the deployment replicates, read-only, until C(cistern.core.redis_promote) runs. Not for cluster mode.
-          - After the promotion it has no effect.
+          - After the promotion, runs report that they ignore it. It applies again once another site's promotion has retired the deployment.
           - B(On change:) live. Setting it on a deployment with data needs a confirmation. Deleting it is refused until C(cistern.core.redis_promote)
             has run.
         type: dict

@@ -422,3 +422,37 @@ redis-source-link-down:
       redis1:
         redis:
           later: {master_link_status: down}
+
+redis-site-retired:
+  fires:
+    have:
+      redis1: {redis: {config: {min-replicas-to-write: '3000001'}}}
+      redis2: {redis: {config: {min-replicas-to-write: '3000001'}}}
+      redis3: {redis: {config: {min-replicas-to-write: '3000001'}}}
+    findings: [redis1 REDIS_SITE_RETIRED]
+    finding: {evidence: [redis_external_primary]}
+  quiet:
+    have:
+      redis1: {redis: {config: {min-replicas-to-write: '2'}}}
+
+redis-site-partly-retired:
+  fires:
+    have:
+      redis2: {redis: {config: {min-replicas-to-write: '3000001'}}}
+    findings: [redis1 REDIS_SITE_PARTLY_RETIRED]
+    finding: {evidence: [redis2]}
+  quiet:
+    have:
+      redis2: {redis: {config: {min-replicas-to-write: '2'}}}
+
+redis-source-ignored:
+  fires:
+    want: {hosts: {redis1: {redis_external_primary: {host: 192.0.2.99}}}}
+    have: &promoted
+      redis1: {redis: {users: {cistern-promoted: {enabled: false, nopass: false}}}}
+      redis2: {redis: {users: {cistern-promoted: {enabled: false, nopass: false}}}}
+      redis3: {redis: {users: {cistern-promoted: {enabled: false, nopass: false}}}}
+    findings: [redis1 REDIS_SOURCE_IGNORED]
+    finding: {message: [redis_external_primary]}
+  quiet:
+    have: *promoted

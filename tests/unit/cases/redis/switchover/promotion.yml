@@ -146,14 +146,14 @@ redis_6_2_pauses_writes:
 
 restores_min_replicas_to_write_after_interruption:
   spec: {target: r1}
-  state: {nodes: {r1: {version: 6.0.16}}, settings: {r1: {min-replicas-to-write: 1000001}}}
+  state: {nodes: {r1: {version: 6.0.16}}, settings: {r1: {min-replicas-to-write: 2000001}}}
   steps:
     - [SWITCHOVER_RESTORE_SETTING, min-replicas-to-write, redis1, 1]
 
 restores_priority_and_min_replicas_that_were_originally_zero:
-  # The switchover adds 1000000 to a value, so 1000000 stands for 0.
+  # The switchover adds an offset to a value, so the offset alone stands for 0.
   spec: {target: r1}
-  state: {nodes: {r3: {priority: 1000000}}, settings: {r1: {min-replicas-to-write: 1000000}}}
+  state: {nodes: {r3: {priority: 1000000}}, settings: {r1: {min-replicas-to-write: 2000000}}}
   steps:
     - [SWITCHOVER_RESTORE_SETTING, min-replicas-to-write, redis1, 0]
     - [SWITCHOVER_RESTORE_PRIORITY, redis3, 0]
@@ -216,3 +216,14 @@ uses_remaining_healthy_sentinel:
     - [SWITCHOVER_ATTACH_REPLICA, redis1]
     - SWITCHOVER_RESUME_WRITES
     - SWITCHOVER_WAIT_FOR_SYNC
+
+keeps_the_write_blocks_of_other_operations:
+  spec: {target: r1}
+  state: {settings: {r1: {min-replicas-to-write: 1000001}, r2: {min-replicas-to-write: 3000001}}}
+  steps: []
+
+refuses_to_promote_a_replica_without_the_write_block:
+  spec: {target: r2}
+  state: {settings: {r1: {min-replicas-to-write: 3000001}}}
+  refused:
+    - [SWITCHOVER_WRITES_BLOCKED, redis1]
