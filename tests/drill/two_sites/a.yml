@@ -2,7 +2,7 @@
 all:
   vars:
     lab_network: sites
-    lab_subnet: 10.213.81.0/24
+    lab_subnet: 10.213.85.0/24
     lab_suite: bookworm
   children:
     redis:
@@ -12,6 +12,6 @@ all:
         redis_password: throw-away-1-of-site-a
         redis_sentinel_password: throw-away-2-of-site-a
       hosts:
-        a1: {ansible_host: 10.213.81.11}
-        a2: {ansible_host: 10.213.81.12}
-        a3: {ansible_host: 10.213.81.13}
+        a1: {ansible_host: 10.213.85.11, __lab_state: &state "{{ inventory_dir }}/../../../lab/.state"}
+        a2: {ansible_host: 10.213.85.12, __lab_state: *state}
+        a3: {ansible_host: 10.213.85.13, __lab_state: *state}

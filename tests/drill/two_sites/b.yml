@@ -2,7 +2,7 @@
 all:
   vars:
     lab_network: sites
-    lab_subnet: 10.213.81.0/24
+    lab_subnet: 10.213.85.0/24
     lab_suite: bookworm
   children:
     redis:
@@ -12,6 +12,6 @@ all:
         redis_password: throw-away-1-of-site-b
         redis_sentinel_password: throw-away-2-of-site-b
       hosts:
-        b1: {ansible_host: 10.213.81.21}
-        b2: {ansible_host: 10.213.81.22}
-        b3: {ansible_host: 10.213.81.23}
+        b1: {ansible_host: 10.213.85.21, __lab_state: &state "{{ inventory_dir }}/../../../lab/.state"}
+        b2: {ansible_host: 10.213.85.22, __lab_state: *state}
+        b3: {ansible_host: 10.213.85.23, __lab_state: *state}
