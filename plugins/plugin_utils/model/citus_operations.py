@@ -48,7 +48,7 @@ class RestoreStatus:
     creates_point: bool = False
     # Whether the primary of this host's group lacked its data at the last inspection.
     is_group_lost: bool = False
-    # Whether the cluster needs a backup afterwards, because those of the previous data may have expired.
+    # Whether the cluster needs a backup afterwards: the previous data's may have expired, and `latest` is undone data.
     needs_backup: bool = False
     # For the operator: the selected restore point, and how to undo the restore.
     selection: str = ""
@@ -240,7 +240,7 @@ class RestoreModel(ServerModel):
             is_resumed=self.is_resumed,
             creates_point=self.host == self.targets[0] and can_back_up and self.is_reversible and not self.is_resumed,
             is_group_lost=any(node.host in self.lost_hosts for node in self.members),
-            needs_backup=can_back_up and self.has_ha and self.requested_point == restore.PREVIOUS,
+            needs_backup=can_back_up and self.requested_point == restore.PREVIOUS,
             selection=restore.describe_selection(plan.point, self.requested_point, time.time()) if plan.point else "",
             undo=f"To undo this restore, run {undo}" if self.is_reversible else "This restore cannot be undone.",
         )

@@ -112,7 +112,7 @@ def test_restore_stops_at_the_restore_point_and_can_be_undone(base_backups, play
     assert playbook.run().changed == 0
 
     with citus_load.Load(coordinator.place(), writers=1, rate=10) as clients:
-        restore(playbook, "previous")
+        assert Message("BACKUP_CREATE_RESTORE_POINT") in restore(playbook, "previous").messages
         clients.wait_steady(writes=5)
     coordinator.execute(f"DELETE FROM messages WHERE message_id >= {clients.first}")
     assert chat_tables.checksum_messages(coordinator) == damaged

@@ -5,10 +5,11 @@ import json
 from pathlib import Path
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import listing, nodes, point
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import check, listing, nodes, point, take
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NotReachable
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import LOCKED, Failure
 from ansible_collections.cistern.core.plugins.module_utils.citus import client
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore.journal import CLOSED
 from fake_backup_job import Job
 from fake_session import Clock, FakeSession
 from messages import Message, raises
@@ -242,10 +243,19 @@ def test_scheduled_point_neither_takes_another_request_nor_replaces_a_due_backup
     assert job.load_state().point_scope.stanzas == ["db1", "db2"]
 
 
-def test_scheduled_point_is_skipped_during_a_restore(tmp_path, cluster):
+@pytest.mark.parametrize("operation", [point, check, take])
+def test_scheduled_job_is_skipped_during_a_restore(tmp_path, cluster, operation):
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
-    Path(job.path(point.CLOSED)).touch()
-    assert point.main(job).is_skipped and cluster.done == []
+    Path(job.path(CLOSED)).touch()
+    assert operation.main(job).is_skipped and cluster.done == job.pgbackrest.calls == []
+
+
+def test_coordinator_that_lost_its_data_records_no_restore_point(tmp_path, cluster):
+    cluster.nodes = {}
+    job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
+    with raises(BackupFailed, "BACKUP_UNKNOWN_NODE"):
+        point.main(job)
+    assert job.pgbackrest.calls == job.load_state().unlisted_points == []
 
 
 def test_backup_waits_while_a_restore_point_is_being_recorded(tmp_path, monkeypatch):

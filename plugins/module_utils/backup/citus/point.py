@@ -16,11 +16,10 @@ from dataclasses import dataclass, replace
 
 from ...citus.client import Session
 from ...citus.coverage import describe_scope
-from ...citus.restore.journal import CLOSED
 from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
 from ...citus.spec import split_endpoint
-from ...host import fs, records, wait
-from ...host.findings import Finding, Severity
+from ...host import records, wait
+from ...host.findings import Finding
 from ..errors import BackupFailed
 from . import metrics, nodes, retention, wal_gap
 from .job import Job, Outcome
@@ -67,10 +66,6 @@ class _Position:
 @skip_unless_primary
 def main(job: Job) -> CitusBackupResult:
     requested = job.request(PointRequest)
-    if not requested and fs.exists(job.path(CLOSED)):
-        # The nodes may have data from different times, or data that will be rolled back.
-        message = Finding("RESTORE_IN_PROGRESS", "skipped, because a restore is unfinished", severity=Severity.NOTE)
-        return CitusBackupResult(message, None, is_skipped=True)
     with job.locked("point.lock"):
         at, request = time.time(), requested or PointRequest()
         _validate_restore_point_name(job, request.name or _format_automatic_name())
@@ -139,6 +134,11 @@ def create_restore_point(config: CitusJobConfig, session: Session, requested_nam
     """Create the restore point and wait until its WAL is archived. An empty name selects an automatic one."""
     session.execute("SET lock_timeout = '2s'")
     before = nodes.query_all_nodes(session, _Position, POSITION_QUERY)
+    if not before:
+        # The timer keeps running on a coordinator that was emptied for a restore. Its point would become `latest`.
+        problem = "cannot create a restore point: the coordinator's pg_dist_node is empty"
+        remedy = "If it has lost its data, see docs/recovery/citus-recovery.md. Otherwise, run cistern.core.citus"
+        raise BackupFailed(Finding("BACKUP_UNKNOWN_NODE", problem, remedy))
     stanzas = _map_endpoints_to_stanzas(config, before)
     if unknown := [endpoint for endpoint in before if endpoint not in stanzas]:
         raise BackupFailed(

@@ -6,6 +6,7 @@ import functools
 import os
 from collections.abc import Callable
 
+from ...citus.restore.journal import CLOSED
 from ...host import fs
 from ...host.findings import Finding, Severity
 from ..errors import BackupFailed
@@ -19,16 +20,19 @@ Operation = Callable[[Job], CitusBackupResult]
 def skip_unless_primary(operation: Operation) -> Operation:
     """Decorate a backup job's main() so that, with high availability, it runs only on a running primary.
 
-    On any other server, the job does nothing and reports success with `is_skipped`.
+    On any other server, and during a restore, the job does nothing and reports success with `is_skipped`.
     """
 
     @functools.wraps(operation)
     def run(job: Job) -> CitusBackupResult:
-        reason = _explain_why_not_primary(job) if job.config.ha else ""
-        if not reason:
+        if fs.exists(job.path(CLOSED)):
+            # Archiving may be suspended, and the node may have data that will be rolled back.
+            message = Finding("RESTORE_IN_PROGRESS", "skipped, because a restore is unfinished", severity=Severity.NOTE)
+        elif job.config.ha and (reason := _explain_why_not_primary(job)):
+            message = Finding("BACKUP_NOT_PRIMARY", f"skipped, because {reason}", severity=Severity.NOTE)
+        else:
             return operation(job)
         job.consume_request()  # The result must contain the request's ID.
-        message = Finding("BACKUP_NOT_PRIMARY", f"skipped, because {reason}", severity=Severity.NOTE)
         return CitusBackupResult(message, None, is_skipped=True)
 
     return run

@@ -162,7 +162,7 @@
   when: not ansible_check_mode
   tags: [citus, citus_restore]
 
-- name: Back up the previous data on its new timeline
+- name: Back up the previous data after an undo
   ansible.builtin.include_tasks: {file: ../cover.yml, apply: {tags: [citus, citus_restore]}}
   when: __citus_restore_outcome.needs_backup
   tags: [citus, citus_restore]
