@@ -171,7 +171,11 @@ def _describe_instance(model: RedisInstance) -> Server:
             for password in (user.password, user.previous_password)
             if password and "off" not in user.rules.split()
         ],
-        user_names=[acl.DEFAULT, *(user.name for user in model.users)],
+        user_names=[
+            acl.DEFAULT,
+            *(user.name for user in model.users),
+            *([acl.PROMOTED] if spec.external_primary else []),
+        ],
     )
 
 

@@ -169,3 +169,43 @@ def test_promotion_respects_a_restore_and_reports_a_replica_that_it_cannot_block
     second.call("CONFIG", "SET", "min-replicas-max-lag", 0)
     assert "PROMOTION_REPLICA_NOT_BLOCKED" in str(promote(west)["report"])
     assert_retired(east.converge())
+
+
+def test_member_that_missed_the_failback_drops_its_block_when_it_starts(network):
+    east, west = build_sites(network)
+    second = east.instances[1]
+    promote(west)
+    follow(east, west.instances[0])
+    second.service.stop()
+    promote(east)
+    second.service.start()
+    assert read_values(east) == [0, 0]
+    del east.variables["redis_external_primary"]
+    assert_settled(east.converge())
+
+
+def test_restarted_primary_ignores_the_outdated_block_of_its_replica(network):
+    east = Deployment(network, 2, "east", redis_mode="replication").converge()
+    first, second = east.instances
+    second.call("CONFIG", "SET", DIRECTIVE, 3_000_000)
+    restart(first)
+    assert first.call("INCR", "key") == 1
+
+
+@pytest.mark.parametrize("size", [1, 2])
+def test_active_site_cannot_follow_its_own_standby(network, size):
+    east, west = build_sites(network, size)
+    with raises(ModuleFailed, "REDIS_SOURCE_NOT_PRIMARY"):
+        follow(east, west.instances[0])
+    assert east.instances[0].call("INCR", "key") == 2
+
+
+def test_promotion_that_fails_before_the_block_leaves_the_file_of_the_source(network):
+    east, west = build_sites(network, 1)
+    before = east.instances[0].config_file.read_text()
+    with (
+        mock.patch.object(steps.CatchUp, "apply", side_effect=[None, OSError()]),
+        raises(ModuleFailed, "PROMOTION_FAILED"),
+    ):
+        promote(west)
+    assert east.instances[0].config_file.read_text() == before

@@ -93,11 +93,12 @@ def _find_errors(
     is_premature = found.is_unreachable and wanted.ca and not fs.exists(wanted.certificate)
     if found.problem and (is_new or changes_login) and not is_premature:
         yield found.problem
-    if is_new and state.is_retired and not found.is_primary:
-        # After an interrupted promotion, the two sites would replicate each other.
+    own_id = state.followed_data.replication_id if state.followed_data and state.online_replicas is not None else None
+    is_own_standby = own_id is not None and own_id == found.data.replication_id
+    if is_new and (state.is_retired or is_own_standby) and not found.is_primary:
         yield Finding(
             "REDIS_SOURCE_NOT_PRIMARY",
-            f"{spec.deployment_name} is retired, and cannot follow {wanted}, which is a replica",
+            f"{spec.deployment_name} cannot follow the replica {wanted}, because the sites could replicate each other",
             "Complete cistern.core.redis_promote on the other site, and put its primary in redis_external_primary",
         )
     if is_new and not found.problem and state.version:

@@ -146,8 +146,10 @@ def _resume_source(servers: Servers, state: PromotionState) -> bool:
         try:
             with servers.connect_to_old_site(endpoint) as link:
                 if value is not None:
+                    was_changed = int(link.call("CONFIG", "GET", MIN_REPLICAS)[1]) != value
                     link.call("CONFIG", "SET", MIN_REPLICAS, value)
-                    link.try_command("CONFIG", "REWRITE")
+                    if was_changed:
+                        link.try_command("CONFIG", "REWRITE")
                 if endpoint == primary and state.can_pause:
                     link.call("CLIENT", "UNPAUSE")
         except FAILURES:

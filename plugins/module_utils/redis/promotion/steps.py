@@ -86,7 +86,7 @@ class RejectWrites(PromotionStep):
     previous: int
 
     def describe(self) -> str:
-        return "make the external primary reject writes"
+        return "make the external primary reject writes, and rewrite its configuration file (CONFIG REWRITE)"
 
     def apply(self, target: Servers) -> None:
         target.source.call("CONFIG", "SET", MIN_REPLICAS, _add_block(self.previous))
@@ -105,7 +105,10 @@ class RetireReplica(PromotionStep):
     previous: int
 
     def describe(self) -> str:
-        return f"make the external primary's replica {self.endpoint} reject writes after a failover"
+        return (
+            f"make the external primary's replica {self.endpoint} reject writes after a failover, "
+            "and rewrite its configuration file (CONFIG REWRITE)"
+        )
 
     def apply(self, target: Servers) -> None:
         with target.connect_to_old_site(self.endpoint) as link:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 
 from .. import data_sets, write_block
 from ..data_sets import DataSet, Newest
+from ..write_block import Block
 from . import state
 
 
@@ -71,10 +72,19 @@ def decide_start_action(situation: Situation) -> Decision:
     )
 
 
-def find_block_of_peers(peers: list[Peer]) -> write_block.Block:
-    """Return the write block of the primary or, without a primary, of any replica."""
-    deciding = [peer for peer in peers if peer.is_primary] or peers
-    return write_block.identify(max((peer.min_replicas for peer in deciding), default=0))
+def decide_write_block(own: Block, situation: Situation) -> Block:
+    """Return the block to start with. The site may have been retired, promoted or reopened while this member was down.
+
+    A promotion always blocks the primary, so its block is outdated on a replica alone. The operator's may not be.
+    """
+    found = [(peer, write_block.identify(peer.min_replicas)) for peer in situation.peers]
+    of_primaries = [block for peer, block in found if peer.is_primary]
+    if own >= Block.PROMOTION:
+        is_site_open = of_primaries and not situation.missing and not any(block for _peer, block in found)
+        return Block.NONE if own is Block.PROMOTION and situation.is_replica and is_site_open else own
+    of_replicas = [block for peer, block in found if block is Block.OPERATOR or not peer.is_follower]
+    theirs = max(of_primaries or of_replicas, default=Block.NONE)
+    return theirs if theirs >= Block.PROMOTION else own
 
 
 def _decide_to_wait_for_loading_peer(peer: Peer) -> Decision:

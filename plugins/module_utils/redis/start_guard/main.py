@@ -25,7 +25,7 @@ from ...host.findings import Finding
 from .. import configuration, data_files, data_sets, flavors, modes, write_block
 from ..connection import LibraryMissing
 from . import state
-from .decision import Action, Decision, Situation, decide_start_action, find_block_of_peers
+from .decision import Action, Decision, Situation, decide_start_action, decide_write_block
 from .peers import ERRORS, Peers
 
 POLL_SECONDS = 0.5
@@ -77,11 +77,11 @@ class Guard:
             if request == state.OVERRIDE:
                 break
             found, missing = peers.query_other_instances()
-            if not request:  # A run has already decided, and may be reopening the site.
-                self.copy_retirement(find_block_of_peers(found))
             elapsed = time.monotonic() - began
             data = dataclasses.replace(own, age=files.age_seconds + int(elapsed))
             situation = Situation(data, found, missing, *kind, request, elapsed >= self.job.timeout)
+            if not request:  # A run has already decided, and may be reopening the site.
+                self.update_write_block(situation)
             decision = decide_start_action(situation)
             if decision.action is Action.JOIN:
                 self.start_as_replica_of_peer(decision, situation, peers)
@@ -112,14 +112,19 @@ class Guard:
         self.make_safety_copy(is_confirmed=True)
         return True
 
-    def copy_retirement(self, block: write_block.Block) -> None:
-        """Add the peers' write block to redis.conf if the site was retired while this member was down."""
+    def update_write_block(self, situation: Situation) -> None:
+        """Add or lift the write block of a retired site in redis.conf."""
         name = write_block.DIRECTIVE
-        if write_block.is_retired(block.value) and not write_block.is_retired(self.settings.get(name)):
-            self.settings[name] = str(block.add_to(self.settings.get(name, 0)))
-            with fs.open(self.job.conf, "a", encoding="utf-8") as file:
-                file.write(f"\n{name} {self.settings[name]}\n")
+        own = write_block.identify(self.settings.get(name))
+        if (block := decide_write_block(own, situation)) is own:
+            return
+        self.settings[name] = str(block.add_to(self.settings.get(name, 0)))
+        with fs.open(self.job.conf, "a", encoding="utf-8") as file:
+            file.write(f"\n{name} {self.settings[name]}\n")
+        if block:
             self.log(Finding("REDIS_START_RETIRED", "Starting with writes blocked, because this site is retired."))
+        else:
+            self.log(Finding("REDIS_START_REOPENED", "Lifting the write block, because no other member has it."))
 
     def report_blocked_start(self, reason: str, waits_for: Sequence[str] = ()) -> None:
         finding = Finding(
