@@ -25,17 +25,27 @@ def skip_unless_primary(operation: Operation) -> Operation:
 
     @functools.wraps(operation)
     def run(job: Job) -> CitusBackupResult:
-        if fs.exists(job.path(CLOSED)):
-            # Archiving may be suspended, and the node may have data that will be rolled back.
-            message = Finding("RESTORE_IN_PROGRESS", "skipped, because a restore is unfinished", severity=Severity.NOTE)
-        elif job.config.ha and (reason := _explain_why_not_primary(job)):
-            message = Finding("BACKUP_NOT_PRIMARY", f"skipped, because {reason}", severity=Severity.NOTE)
-        else:
+        if message := _find_reason_to_skip(job):
+            job.consume_request()  # The result must contain the request's ID.
+            return CitusBackupResult(message, None, is_skipped=True)
+        try:
             return operation(job)
-        job.consume_request()  # The result must contain the request's ID.
-        return CitusBackupResult(message, None, is_skipped=True)
+        except BackupFailed:
+            # These timers fire so often that a switchover or a restore regularly interrupts their jobs.
+            if job.operation in ("check", "point") and not job.request_id and (message := _find_reason_to_skip(job)):
+                return CitusBackupResult(message, None, is_skipped=True)
+            raise
 
     return run
+
+
+def _find_reason_to_skip(job: Job) -> Finding | None:
+    if fs.exists(job.path(CLOSED)):
+        # Archiving may be suspended, and the node may have data that will be rolled back.
+        return Finding("RESTORE_IN_PROGRESS", "skipped, because a restore is unfinished", severity=Severity.NOTE)
+    if job.config.ha and (reason := _explain_why_not_primary(job)):
+        return Finding("BACKUP_NOT_PRIMARY", f"skipped, because {reason}", severity=Severity.NOTE)
+    return None
 
 
 def _explain_why_not_primary(job: Job) -> str:
