@@ -250,15 +250,17 @@ def test_scheduled_job_is_skipped_during_a_restore(tmp_path, cluster, operation)
     assert operation.main(job).is_skipped and cluster.done == job.pgbackrest.calls == []
 
 
-def test_scheduled_point_that_a_restore_interrupts_does_not_fail_its_unit(tmp_path, cluster, monkeypatch):
+def test_scheduled_point_that_a_restart_interrupts_does_not_fail_its_unit(tmp_path, cluster, monkeypatch):
     def interrupt(*_arguments):
-        Path(job.path(CLOSED)).touch()
+        Path(job.config.data_dir, "postmaster.pid").write_text("2")
         raise BackupFailed("the server has stopped")
 
     job = Job(tmp_path, Repository("db1", make_stanza("db1", FULL)))
     job.operation = "point"
     monkeypatch.setattr(point, "create_restore_point", interrupt)
     assert point.main(job).is_skipped
+    with pytest.raises(BackupFailed):  # This time the server stays the same.
+        point.main(job)
 
 
 def test_coordinator_that_lost_its_data_records_no_restore_point(tmp_path, cluster):

@@ -28,15 +28,24 @@ def skip_unless_primary(operation: Operation) -> Operation:
         if message := _find_reason_to_skip(job):
             job.consume_request()  # The result must contain the request's ID.
             return CitusBackupResult(message, None, is_skipped=True)
+        server = _read_server_state(job)
         try:
             return operation(job)
-        except BackupFailed:
-            # These timers fire so often that a switchover or a restore regularly interrupts their jobs.
-            if job.operation in ("check", "point") and not job.request_id and (message := _find_reason_to_skip(job)):
-                return CitusBackupResult(message, None, is_skipped=True)
-            raise
+        except BackupFailed as error:
+            # These timers fire so often that a restart, a switchover or a restore regularly interrupts their jobs.
+            if job.operation not in ("check", "point") or job.request_id or _read_server_state(job) == server:
+                raise
+            problem = f"skipped, because the server stopped during the job: {error}"
+            return CitusBackupResult(
+                Finding("BACKUP_NOT_PRIMARY", problem, severity=Severity.NOTE), None, is_skipped=True
+            )
 
     return run
+
+
+def _read_server_state(job: Job) -> str:
+    """The file has the server's PID, start time and status."""
+    return fs.read_text_or_empty(os.path.join(job.config.data_dir, "postmaster.pid"))
 
 
 def _find_reason_to_skip(job: Job) -> Finding | None:
