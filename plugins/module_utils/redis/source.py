@@ -171,7 +171,7 @@ def find_weaker_settings(theirs: Durability, ours: Durability, deployment: str) 
     def is_weaker(order: Sequence[str], own: str, other: str) -> bool:
         return own in order and other in order[order.index(own) + 1 :]
 
-    def warn(directive: str, value: str, effect: str) -> Finding:
+    def advise(directive: str, value: str, effect: str) -> Finding:
         return Finding(
             "REDIS_SOURCE_SETTING_WEAKER",
             f"{directive} is weaker in {deployment} than on its external primary. After a promotion, {effect}",
@@ -180,13 +180,15 @@ def find_weaker_settings(theirs: Durability, ours: Durability, deployment: str) 
         ).as_warning()
 
     if is_weaker(POLICY_PREFIXES, ours.policy.partition("-")[0], theirs.policy.partition("-")[0]):
-        yield warn("maxmemory-policy", theirs.policy, f"{ours.policy} would evict keys that {theirs.policy} keeps")
+        yield advise("maxmemory-policy", theirs.policy, f"{ours.policy} would evict keys that {theirs.policy} keeps")
     if theirs.has_aof and not ours.has_aof:
-        yield warn("appendonly", "true", "a crash would lose all writes that are not in a snapshot")
+        yield advise("appendonly", "true", "a crash would lose all writes that are not in a snapshot")
     elif theirs.has_aof and is_weaker(FSYNC_POLICIES, ours.appendfsync, theirs.appendfsync):
-        yield warn("appendfsync", theirs.appendfsync, f"a power failure would lose more writes with {ours.appendfsync}")
+        yield advise(
+            "appendfsync", theirs.appendfsync, f"a power failure would lose more writes with {ours.appendfsync}"
+        )
     elif theirs.has_snapshots and not (ours.has_snapshots or ours.has_aof):
-        yield warn("save", "[900 1, 300 10, 60 10000]", "a crash would lose all keys")
+        yield advise("save", "[900 1, 300 10, 60 10000]", "a crash would lose all keys")
 
 
 def describe_link(source: Source, state: SourceState, follower: topology.NodeState) -> Following:

@@ -50,7 +50,7 @@ def test_replica_synchronization_that_never_finishes_times_out(monkeypatch):
     state = apply.topology.NodeState(role="replica", upstream="10.0.0.1 6379", is_syncing=True)
     monkeypatch.setattr(apply.topology, "parse_node_state", lambda _info: state)
     with raises(TimeoutError, "REDIS_SYNC_TIMEOUT", state.upstream):
-        apply.wait_for_replica_link(mock.Mock(nodes=[]), seconds=0)
+        apply.wait_for_replica_link(mock.Mock(nodes=[], state=mock.Mock(view=None)), seconds=0)
 
 
 @pytest.mark.parametrize(("sizes", "has_exited"), [(range(1, 20), True), ([1, 2] + [3] * 20, False)])

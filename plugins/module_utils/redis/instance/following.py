@@ -99,7 +99,7 @@ def _find_errors(
         yield Finding(
             "REDIS_SOURCE_NOT_PRIMARY",
             f"{spec.deployment_name} cannot follow the replica {wanted}, because the sites could replicate each other",
-            "Complete cistern.core.redis_promote on the other site, and put its primary in redis_external_primary",
+            "Complete the promotion of the other site, and put its primary in redis_external_primary",
         )
     if is_new and not found.problem and state.version:
         # The controller has checked all members, but perhaps before their packages were installed.

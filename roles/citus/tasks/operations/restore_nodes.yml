@@ -10,7 +10,7 @@
     file: ../inspect_node.yml
     apply:
       tags: [citus, citus_restore]
-  when: __citus_check.ha or not __citus_restore_status.is_resumed
+  when: not __citus_restore_status.is_resumed or __citus_check.ha
   tags: [citus, citus_restore]
 
 - name: Report the selected restore point

@@ -9,7 +9,7 @@
   ansible.builtin.import_tasks: ../inspect_node.yml
 
 - name: Start Patroni, except in a group that still lacks its data after a rollback
-  when: __citus_restore_outcome.problems == [] or not __citus_restore_status.is_group_lost
+  when: not __citus_restore_status.is_group_lost or __citus_restore_outcome.problems == []
   block:
     - name: Restart the primaries under Patroni
       cistern.core.citus_patroni: {operation: start, node: "{{ __citus_server }}"}
