@@ -1,6 +1,7 @@
 """An unreachable repository delays neither a promotion nor a shutdown, and the resulting WAL gap is detected."""
 
 import contextlib
+import os
 import socket
 import subprocess
 import time
@@ -92,4 +93,7 @@ def test_wrapper_waits_for_a_responsive_repository_and_returns_no_fatal_status(t
     program = tmp_path / "pgbackrest"
     program.write_text(f'[ "$1" = repo-ls ] || {transfer}')
     command = ["bash", SCRIPT, tmp_path / "outage", "sh", program, "--stanza=s", "archive-get", "name", "path"]
-    assert subprocess.run(command).returncode == status
+    process = subprocess.Popen(command, start_new_session=True)
+    assert process.wait() == status
+    with pytest.raises(ProcessLookupError):  # systemd would wait for a remaining process.
+        os.killpg(process.pid, 0)
