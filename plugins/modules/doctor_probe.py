@@ -41,6 +41,7 @@ options:
         default: []
       directory: {description: The data directory., type: path, required: true}
       certificates: {description: Paths of the TLS certificates., type: list, elements: path, default: []}
+      backup_state_dir: {description: The state directory of the backup jobs., type: str, default: ''}
       module_lines: {description: The loadmodule lines from the inventory., type: str, default: ''}
       addresses: {description: The addresses that clients connect to., type: list, elements: str, required: true}
       port: {description: The TCP port., type: int, required: true}

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from ..host import logs, secrets
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
+from ..host.programs import SizeDrop
 from ..redis import acl, configuration, flavors, health, source, temporary_server
 from ..redis.availability.health import find_problems
 from ..redis.availability.observe import HealthSpec, query_state
@@ -91,7 +92,16 @@ class DeploymentView:
 
 
 @dataclass(frozen=True)
+class LastBackup:
+    """The newest backup that the last job on this host found."""
+
+    at: float
+    shrunk: SizeDrop | None = None
+
+
+@dataclass(frozen=True)
 class RedisState(service.ServerState):
+    last_backup: LastBackup | None = None
     deployment: DeploymentView | None = None
     # Whether the server's user may write to the data directory. None if either is missing.
     may_write: bool | None = None
@@ -132,6 +142,7 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
         installed=flavors.read_installed_version(),
         updates=service.query_redis_updates(),
         certificates={path: service.read_certificate_file(path) for path in server.certificates},
+        last_backup=read_last_backup(server.backup_state_dir) if server.backup_state_dir else None,
         may_write=machine.is_writable_by(server.directory, flavors.USER),
         swapped=machine.read_swap_usage(unit.pid),
         full_syncs=count_full_syncs(logs.read_file_tail(server.log, 1 << 18, flavors.USER), unit.pid, time.time()),
@@ -148,6 +159,12 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
         ):
             state, _attempt = redis_queries.probe_endpoint(state, "127.0.0.1", port, passwords, read)
     return dataclasses.replace(state, deployment=check_deployment(server))
+
+
+def read_last_backup(state_dir: str) -> LastBackup | None:
+    from ..backup.redis.listing import read_cached_backups  # Only hosts with backups need it.
+
+    return next((LastBackup(each.at, each.shrunk) for each in read_cached_backups(state_dir)), None)
 
 
 def count_full_syncs(log: str, pid: int, now: float) -> int:

@@ -38,6 +38,7 @@ class RedisServer(Server):
     directory: FilePath
     certificates: list[FilePath] = field(default_factory=list)
     module_lines: str = ""
+    backup_state_dir: str = ""
     source: Annotated[Source, OPAQUE] | None = None
     # None for a standalone instance.
     deployment: Annotated[Deployment, OPAQUE] | None = None

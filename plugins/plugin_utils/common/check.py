@@ -108,7 +108,7 @@ class InventoryCheck(Action):
             *(each for each in findings if each.is_critical),
         ]
         if errors:
-            return build_failure_result(errors)
+            return build_failure_result(errors, [each for each in findings if not each.is_critical])
         return {"changed": False, "warnings": format_all(findings), **records.dump(self.build_result() or {})}
 
     def validate(self) -> Iterable[Finding]:
@@ -191,10 +191,11 @@ def require_tags(hosts: Iterable[str], problem: str, tags: Iterable[str]) -> Ite
         yield Finding("TAG_PREREQUISITE_SKIPPED", f"{problem}, and this run skips the tasks that do so", remedy, names)
 
 
-def build_failure_result(errors: Sequence[Finding]) -> TaskData:
+def build_failure_result(errors: Sequence[Finding], warnings: Sequence[Finding] = ()) -> TaskData:
     """Return the failed task result for validation errors. Data-loss errors are listed under their own heading.
 
     `validation_errors` is {heading: messages}. They are not in `msg`, which ansible-core 2.19 and later print twice.
+    `warnings` are shown only with data-loss errors, so that the operator sees them before confirming a risk.
     """
     risks = format_all(each for each in errors if each.code in DATA_SAFETY_CODES)
     unsafe = format_all(each for each in errors if each.code in UNSAFE_PATH_CODES)
@@ -212,6 +213,7 @@ def build_failure_result(errors: Sequence[Finding]) -> TaskData:
         "validation_errors": {
             str(heading): [escape_unprintable(text) for text in texts] for heading, texts in sections.items() if texts
         },
+        **({"warnings": format_all(warnings)} if risks and warnings else {}),
         # Makes Ansible's callbacks indent the result, as they do for `assert`, so that each error has its own line.
         "_ansible_verbose_always": True,
     }

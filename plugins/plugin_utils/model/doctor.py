@@ -112,6 +112,7 @@ class Doctor(Client):
             directory=instance.data_dir,
             certificates=[certificate, certificates.get_ca_path(deployment.name)] if deployment.has_tls else [],
             source=source,
+            backup_state_dir=instance.backup_state_dir if instance.backup else "",
             module_lines=instance.module_lines,
             deployment=deployment.for_module() if deployment.traits.linked else None,
             sentinel_passwords=users.list_sentinel_passwords(self.inventory, deployment, self.deployments.values()),

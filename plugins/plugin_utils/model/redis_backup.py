@@ -99,7 +99,7 @@ class Backup(RedisInstance):
 
     @property
     def state_directory(self) -> str:
-        return f"/var/lib/cistern/redis-backup/{self.name}"
+        return self.spec.backup_state_dir
 
     @property
     def has_local_repository(self) -> bool:

@@ -309,6 +309,10 @@ class Instance(Host):
     ca_passphrase = _variable("redis_ca_passphrase", str)
 
     @property
+    def backup_state_dir(self) -> str:
+        return f"/var/lib/cistern/redis-backup/{self.service_name}"
+
+    @property
     def _announces_ip(self) -> bool:
         return self.mode.has_slots or (self.mode.linked and super()._announces_ip)
 

@@ -39,3 +39,9 @@ def test_every_data_loss_error_is_reported_under_the_data_at_risk_heading():
         for code in re.findall(r"(?:Risk|Finding)\('(\w+)'", ast.unparse(node))
     }
     assert len(codes) > 20 and codes - check.DATA_SAFETY_CODES == set()
+
+
+@pytest.mark.parametrize(("error", "shown"), [(RISK, ["REDIS_SOURCE_SETTING_WEAKER"]), (MISTAKE, [])])
+def test_warnings_are_shown_before_a_risk_is_confirmed(error, shown):
+    result = check.build_failure_result([error], [Finding("REDIS_SOURCE_SETTING_WEAKER", "text").as_warning()])
+    assert extract_codes(result.get("warnings", [])) == shown

@@ -64,7 +64,7 @@ def test_each_fault_triggers_its_doctor_finding(case_name):
     found, _evidence = evaluate_case(case_name, "fires")
     assert sorted(f"{each.subject} {each.code}" for each in found) == sorted(case["fires"]["findings"])
     [finding] = [each for each in found if each.code == code][:1]
-    assert finding.problem and finding.remedy
+    assert finding.problem and (finding.remedy or case["fires"]["finding"].get("fix") == "")
     assert_finding(finding, **{"severity": diagnosis.load_definitions()[code].severity, **case["fires"]["finding"]})
     assert all(isinstance(value, (str, list)) for value in finding.evidence.values())
 
@@ -72,7 +72,7 @@ def test_each_fault_triggers_its_doctor_finding(case_name):
 def test_fixes_suggested_by_the_doctor_are_valid_shell_commands():
     offered = [each.remedy for case_name in CASES.names for each in evaluate_case(case_name, "fires")[0]]
     subprocess.run(["sh", "-n"], input="\n".join(offered), text=True, check=True)
-    assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered}
+    assert {"redis-cli", "ansible-playbook", "systemctl", "du"} <= {shlex.split(each)[0] for each in offered if each}
 
 
 def test_port_test_distinguishes_open_from_closed_ports_and_never_executes_the_address(tmp_path):

@@ -16,7 +16,7 @@ from ...host.steps import apply_steps, plan_copies, require_convergence
 from .. import configuration, connection, connection_checks, topology
 from ..connection import Link
 from ..restarts import REQUESTED
-from . import checks, health, persistence, rollback, steps, write_protection
+from . import checks, health, persistence, retirement, rollback, steps, write_protection
 from .conf import adapt_to_host
 from .drift import list_operator_warnings
 from .observe import FAILOVER_WAIT_SECONDS, read_instance_state
@@ -104,8 +104,9 @@ def _converge(
         return _resume_restart(Instance(spec, state, link), check_mode)
     actions, copies = _select_actions(planned), []
     actions[:0] = plan_copies(_list_written_files(actions, spec), state.files)
-    for warning in warn_of_evictions(spec, state) if spec.phase == "change" else ():
-        warn(str(warning))
+    if spec.phase == "change":
+        for warning in (*warn_of_evictions(spec, state), *retirement.warn_of_reopening(spec, state)):
+            warn(str(warning))
     diffs, notes = build_diffs(actions, spec, state), list_operator_warnings(spec, state)
     if spec.force_restart and _list_written_files(plan.steps, spec):
         notes.append(str(UNAPPLIED_CHANGES))

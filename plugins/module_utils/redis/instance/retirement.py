@@ -5,9 +5,11 @@ The block stays while the site follows the other one. Only its own promotion or 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 
 from ...host.errors import LosesData
+from ...host.findings import Finding
 from ...host.safety import Risk
 from .. import acl, configuration, write_block
 from ..write_block import DEFAULT_MAX_LAG, DIRECTIVE, MAX_LAG, Block
@@ -46,6 +48,16 @@ def refuse_unconfirmed_reopening(spec: InstanceSpec, state: InstanceState) -> No
             write_block.format_reopen_confirmation(spec.deployment_name),
         )
         raise LosesData(risk.finding)
+
+
+def warn_of_reopening(spec: InstanceSpec, state: InstanceState) -> Iterator[Finding]:
+    if _is_reopening(spec) and _find_own_block(spec, state) >= Block.PROMOTION:
+        yield Finding(
+            "REDIS_SITE_REOPENED",
+            f"this run reopens the retired site of {spec.deployment_name}, which then accepts writes, but lacks those "
+            "of the site that replaced it",
+            "Make sure that the other site is stopped, or both sites will accept writes",
+        ).as_warning()
 
 
 def _is_reopening(spec: InstanceSpec) -> bool:

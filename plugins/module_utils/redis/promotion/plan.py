@@ -108,7 +108,7 @@ def advise(spec: PromotionSpec, state: PromotionState) -> list[str]:
         )
     else:
         old = f"{spec.source} is not paused, and any further write to it is lost. Now {SHUTDOWN_ORDER}."
-    return [old, _advise_clients(spec, state.follower)]
+    return [old, *_advise_restore(spec, state.node), _advise_clients(spec, state.follower)]
 
 
 def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) -> list[str]:
@@ -123,7 +123,17 @@ def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) ->
             "minutes after the promotion, or with CLIENT UNPAUSE."
         )
     primaries = [endpoint for endpoint, each in view.nodes.items() if each.is_primary]
-    return [old, _advise_clients(spec, primaries[0])] if len(primaries) == 1 else [old]
+    if len(primaries) != 1:
+        return [old]
+    return [old, *_advise_restore(spec, view.nodes[primaries[0]]), _advise_clients(spec, primaries[0])]
+
+
+def _advise_restore(spec: PromotionSpec, node: topology.NodeState) -> Iterator[str]:
+    if backup := steps.find_backup_to_restore(spec, node):
+        yield (
+            f"{spec.deployment.name} has {node.keys} keys, but backup {backup.id} has {backup.keys}. To recover them, "
+            f"run {steps.format_restore_command(spec, backup)} before you move the clients."
+        )
 
 
 def _describe_rejection(spec: PromotionSpec, previous: int) -> str:

@@ -13,6 +13,7 @@ from ...host.formatting import format_size
 from ...host.quoting import format_extra_variable
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import connection, source, topology, write_block
+from ..backups import Baseline
 from ..connection import Client
 from ..write_block import Block
 from .spec import Monitor, PromotionSpec, PromotionState
@@ -170,21 +171,29 @@ class Promote(PromotionStep):
                 f"{source.advise_maxmemory(state.needed_bytes)}, and run cistern.core.redis.",
                 name,
             )
-        # Clients soon write a few keys to a source that has restarted empty.
-        if (backup := spec.last_backup) and state.node.keys * 10 < backup.keys:
+        if backup := find_backup_to_restore(spec, state.node):
             yield Risk(
                 "PROMOTION_DATA_MISSING",
                 f"{self.host} has {state.node.keys} keys, but backup {backup.id} has {backup.keys}. The external "
                 "primary may have restarted without its data, which also empties this deployment.",
                 "A restore needs a promoted deployment. To recover the keys, confirm the promotion, and run "
-                f"cistern.core.redis_restore -e cistern_target={name} "
-                f"{format_extra_variable('redis_restore_to', backup.id)} before you move the clients.",
+                f"{format_restore_command(spec, backup)} before you move the clients.",
                 name,
             )
 
     def apply(self, target: Servers) -> None:
         port = target.endpoint.split(" ")[1] if target.spec.deployment.traits.linked else 0
         _record(target.follower, ("REPLICAOF", "NO", "ONE"), ("CONFIG", "SET", "replica-announce-port", port))
+
+
+def find_backup_to_restore(spec: PromotionSpec, node: topology.NodeState) -> Baseline | None:
+    """Return the last backup if the node is nearly empty. Clients soon write a few keys to an emptied source."""
+    return spec.last_backup if spec.last_backup and node.keys * 10 < spec.last_backup.keys else None
+
+
+def format_restore_command(spec: PromotionSpec, backup: Baseline) -> str:
+    option = format_extra_variable("redis_restore_to", backup.id)
+    return f"cistern.core.redis_restore -e cistern_target={spec.deployment.name} {option}"
 
 
 def _record(client: Client, *commands: tuple[object, ...]) -> None:

@@ -89,6 +89,7 @@ __doctor_findings:
   # Persistence
   REDIS_DISK_ERROR: {severity: critical, topic: Persistence, means: the primary rejects writes because it cannot write a snapshot or its AOF, fails_run: true}
   REDIS_PERSISTENCE_FAILED: {severity: warning, topic: Persistence, means: "a snapshot, an AOF write or an AOF rewrite failed, but writes continue"}
+  BACKUP_SHRUNK: {severity: warning, topic: Persistence, means: the newest Redis backup has far less data than an earlier one}
   FORK_SLOW: {severity: warning, topic: Persistence, means: the last fork blocked the server for a long time}
   DISK_NOT_WRITABLE: {severity: critical, topic: Persistence, means: the server cannot write to its data directory}
 

@@ -1,10 +1,11 @@
-"""Check a Redis server's persistence: snapshots, AOF and forks. Pure."""
+"""Check a Redis server's persistence: snapshots, AOF, forks and backups. Pure."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
+from ....module_utils.host.quoting import format_extra_variable
 from ....module_utils.redis import health
 from ....module_utils.redis.instance.health import find_persistence_problems, select_persistence_errors
 from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Problem, format_duration, quote_shell_argument
@@ -22,6 +23,28 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
             text = f"The server has no write permission for {instance.data_dir}."
             fix = case.format_reprovision_command(host)
             yield case.make_finding("DISK_NOT_WRITABLE", host, text, {"directory": instance.data_dir}, fix)
+    for deployment in case.deployments.values():
+        hosts = list(deployment.instance_hosts)
+        for members in [hosts] if deployment.traits.linked else [[each] for each in hosts]:
+            yield from _check_last_backup(case, deployment.name, members)
+
+
+def _check_last_backup(case: Diagnosis, name: str, hosts: Iterable[str]) -> Iterator[DoctorFinding]:
+    """Only the newest backup counts, because a member that skipped it may have an outdated list."""
+    states = {host: case.get_evidence(host).redis for host in hosts}
+    backups = {host: state.last_backup for host, state in states.items() if state and state.last_backup}
+    if not backups:
+        return
+    host = max(backups, key=lambda each: backups[each].at)
+    if drop := backups[host].shrunk:
+        text = "The newest backup has far less data than an earlier one, so data may have been lost."
+        options = (format_extra_variable(variable, name) for variable in ("cistern_target", "cistern_confirm"))
+        evidence = {
+            "newest backup": str(drop),
+            "to recover the data, see": "docs/recovery/redis-restore.md",
+            "if it was deleted on purpose, run": case.format_playbook_command("redis_backup", *options),
+        }
+        yield case.make_finding("BACKUP_SHRUNK", host, text, evidence, "")
 
 
 def list_problems(case: Diagnosis) -> Iterator[Problem]:

@@ -118,7 +118,7 @@ def _check_site(case: Diagnosis, deployment: Deployment, infos: Mapping[str, Inf
         if host in retired:
             text = "The site is retired and rejects writes, because another site was promoted in its place."
             evidence = {"next": health.explain_retirement(deployment.name).remedy}
-            yield case.make_finding("REDIS_SITE_RETIRED", host, text, evidence, fix)
+            yield case.make_finding("REDIS_SITE_RETIRED", host, text, evidence, "")
         elif acl.PROMOTED in states[host].users and case.get_instance(host).external_primary:
             text = "redis_external_primary is ignored, because the deployment was promoted."
             evidence = {"next": health.explain_ignored_source(deployment.name).remedy}
@@ -167,10 +167,17 @@ def _check_replica(
     elif (
         info.is_synchronized
         and info.get_int("master_last_io_seconds_ago", 0) > case.limits.replica_last_contact_seconds
+        and not _has_lost_source(case, source)
     ):
         cause = _describe_lag(case, host, info, infos.get(source))
         text = f"The replica lags behind its primary {source}."
         yield case.make_finding("REDIS_REPLICA_LAGGING", host, text, cause.evidence, cause.fix)
+
+
+def _has_lost_source(case: Diagnosis, host: str) -> bool:
+    """A follower only relays the pings of its external primary, so its replicas receive nothing without that link."""
+    state = case.get_evidence(host).redis
+    return bool(state and state.deployment and state.deployment.follower == host and not state.later.is_link_up)
 
 
 def _check_full_syncs(case: Diagnosis, host: str) -> Iterator[DoctorFinding]:

@@ -654,3 +654,15 @@ redis-versions-differ:
           later:
             redis_version: 7.2.4
           installed: 7.2.4
+
+backup-shrunk:
+  fires:
+    have:
+      redis1: {redis: {last_backup: {at: 100}}}
+      redis2: &shrunk {redis: {last_backup: {at: 200, shrunk: {measure: keys, before: 900, after: 1, earlier: a7c391c6}}}}
+    findings: [redis2 BACKUP_SHRUNK]
+    finding: {evidence: [[900, a7c391c6], cistern_confirm=cache], fix: ''}
+  quiet:
+    have:
+      redis1: {redis: {last_backup: {at: 300}}}
+      redis2: *shrunk

@@ -412,6 +412,7 @@ redis-source-link-down:
           deployment:
             follower: redis1
             following: {source: "192.0.2.99:6379", is_link_up: false, lag_bytes: 17}
+      redis2: {redis: {later: {master_last_io_seconds_ago: 35}}}
     findings:
       - redis1 REDIS_SOURCE_LINK_DOWN
     finding:
@@ -430,7 +431,7 @@ redis-site-retired:
       redis2: {redis: {config: {min-replicas-to-write: '3000001'}}}
       redis3: {redis: {config: {min-replicas-to-write: '3000001'}}}
     findings: [redis1 REDIS_SITE_RETIRED]
-    finding: {evidence: [redis_external_primary]}
+    finding: {evidence: [redis_external_primary], fix: ''}
   quiet:
     have:
       redis1: {redis: {config: {min-replicas-to-write: '2'}}}
