@@ -8,7 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest imp
 from ansible_collections.cistern.core.plugins.module_utils.citus.data_directory import is_mount_point
 from ansible_collections.cistern.core.plugins.module_utils.citus.ha.plan import plan_operation
 from ansible_collections.cistern.core.plugins.module_utils.citus.ha.spec import OperationSpec
-from ansible_collections.cistern.core.plugins.module_utils.citus.ha.steps import SetDataAside
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.steps import SetDataAside, StartStandby
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.api import RegisteredMember
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import FetchRequest
@@ -38,6 +38,14 @@ def test_restore_renames_the_data_directory_of_a_standby_instead_of_deleting_it(
     monkeypatch.setattr(fs, "get_owner", lambda _user: (-1, -1))
     SetDataAside(node.spec.node.data_dir).apply(types.SimpleNamespace(node=build_spec()))
     assert node.has() == ("", ["now"]) and node.data.is_dir()
+
+
+def test_standby_that_lost_its_data_directory_gets_an_empty_one_before_patroni_starts(tmp_path, monkeypatch):
+    monkeypatch.setattr(fs, "get_owner", lambda _user: (-1, -1))
+    data, modes = tmp_path / "data", []
+    node = types.SimpleNamespace(data_dir=str(data))
+    StartStandby().apply(types.SimpleNamespace(node=node, start=lambda: modes.append(data.stat().st_mode & 0o777)))
+    assert modes == [0o700]
 
 
 def test_recovery_does_not_reuse_timeline_numbers_that_are_already_in_the_wal_archive(tmp_path):

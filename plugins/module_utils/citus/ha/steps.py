@@ -34,6 +34,9 @@ class StartStandby(OperationStep):
         return "start Patroni"
 
     def apply(self, target: Patroni) -> None:
+        data = target.node.data_dir.rstrip("/")
+        if not fs.exists(data):  # Patroni may not write to the parent directory.
+            fs.mkdir(data, 0o700, fs.get_owner(SUPERUSER))
         target.start()
 
 
