@@ -37,9 +37,9 @@ class Servers:
         # The servers of the source's site that could not save the write block to their configuration files.
         self.unsaved: list[str] = []
 
-    def connect_to_old_site(self, endpoint: str) -> source.SourceConnection:
+    def connect_to_old_site(self, endpoint: str) -> contextlib.closing[source.SourceConnection]:
         host, port = endpoint.rsplit(" ", 1)
-        return source.SourceConnection(replace(self.spec.source, host=host, port=int(port)))
+        return contextlib.closing(source.SourceConnection(replace(self.spec.source, host=host, port=int(port))))
 
     def connect(self, endpoint: str, seconds: float) -> Client:
         address, port = endpoint.split(" ")
