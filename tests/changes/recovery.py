@@ -118,7 +118,8 @@ def stop_and_start_everything(session: Session) -> None:
     with ThreadPoolExecutor(len(machines)) as pool:
         for command in commands:
             list(pool.map(faults.run_on_host, machines, [command] * len(machines)))
-        assert not any(each.run("pgrep -x 'redis-server|redis-sentinel|postgres|etcd' || true") for each in machines)
+        running = {name for each in machines for name in each.run("ps -e -o comm=").split()}
+        assert not running & {"redis-server", "redis-sentinel", "postgres", "etcd"}
         for action in (faults.power_off, faults.power_on):
             list(pool.map(action, machines))
 
