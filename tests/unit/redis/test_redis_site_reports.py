@@ -1,4 +1,4 @@
-"""What the operator is told about an emptied, promoted or reopened site."""
+"""Warnings and advice for an emptied, promoted or reopened site."""
 
 import json
 from types import SimpleNamespace
