@@ -27,6 +27,8 @@
           Environment=S3_IGNORE_SUBDOMAIN_BUCKETNAME=true
           ExecStart=/usr/bin/python3 -m moto.server --host 127.0.0.1 --port 5000
           User=nobody
+          # The server accumulates epoll descriptors, and reaches the default limit within one scenario.
+          LimitNOFILE=16384
 
     - name: Configure the TLS proxy
       ansible.builtin.copy:
