@@ -99,6 +99,7 @@ def test_stopped_citus_node_is_reported_unless_it_is_marked_absent(state, codes)
     changes = {"want": {"hosts": {"db3": {"citus_node_state": state}}}, "have": {"db3": {"citus": stopped}}}
     found, _evidence = evaluate_changes(changes, make_healthy_citus_groups)
     assert {each.code for each in found if each.subject == "db3"} == codes
+    assert all(each.remedy.endswith("cistern.core.citus") for each in found if each.subject == "db3")
 
 
 def test_suggested_playbooks_tags_and_variables_exist():

@@ -55,10 +55,10 @@ def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceSta
         yield from _check_unit_state(case, host, server, state)
     # Indirect and generated units are started by another unit.
     if unit.load == "loaded" and unit.enabled == "disabled":
-        evidence, fix = (
-            {"unit": server.unit, "at boot": unit.enabled},
-            f"systemctl enable {quote_shell_argument(server.unit)}",
-        )
+        evidence = {"unit": server.unit, "at boot": unit.enabled}
+        fix = f"systemctl enable {quote_shell_argument(server.unit)}"
+        if _is_patroni_disabled(server, state):
+            fix = case.format_reprovision_command(host, part=part)
         yield case.make_finding(
             f"{part.name}_NOT_ENABLED", host, f"{server.unit} does not start at boot.", evidence, fix
         )
@@ -67,6 +67,11 @@ def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceSta
     if unit.load != "not-found":
         yield from startup.check_next_start(case, host, server)
         yield from _check_log_rotation(case, host, server)
+
+
+def _is_patroni_disabled(server: Server, state: ServiceState) -> bool:
+    """A restore disables Patroni. Starting it by hand could promote a standby that has the replaced data."""
+    return isinstance(server, Node) and server.has_ha and state.unit.enabled == "disabled"
 
 
 def _check_log_rotation(case: Diagnosis, host: str, server: Server) -> Iterator[DoctorFinding]:
@@ -88,7 +93,9 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
         "log": unit.log or unit.journal,
     }
     start = f"systemctl start {quoted}"
-    if isinstance(state, CitusState) and not state.data.is_initialized:
+    if _is_patroni_disabled(server, state):
+        start = case.format_reprovision_command(host, part=part)
+    elif isinstance(state, CitusState) and not state.data.is_initialized:
         start = case.format_reprovision_command(host, "--check", part=part)
     if unit.active == "failed" or unit.sub == "auto-restart":
         fix = start if part is Part.CITUS else case.format_reprovision_command(host)
