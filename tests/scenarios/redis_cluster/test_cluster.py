@@ -1,5 +1,6 @@
 """The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps of these events."""
 
+import functools
 from concurrent.futures import ThreadPoolExecutor
 
 import faults
@@ -146,6 +147,20 @@ def test_cluster_recovers_automatically_with_its_newest_data_after_a_power_failu
     with ThreadPoolExecutor(len(machines)) as pool:
         list(pool.map(faults.power_off, machines))
         list(pool.map(faults.power_on, machines))
+    cluster.wait_until_healthy()
+    cluster.assert_data(data)
+
+
+def test_cluster_recovers_after_a_crash_of_the_machine_with_most_primaries(cluster):
+    crowded = [node for node in cluster.nodes if node.address == cluster.nodes[0].address]
+    for node in crowded:
+        if not cluster.slots(node):
+            cluster.call(node, "CLUSTER", "FAILOVER")
+            wait_for(functools.partial(cluster.slots, node), 30)
+            cluster.wait_until_healthy()
+    data = cluster.populate(300)
+    faults.power_off(crowded[0])
+    faults.power_on(crowded[0])
     cluster.wait_until_healthy()
     cluster.assert_data(data)
 
