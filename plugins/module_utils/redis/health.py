@@ -59,8 +59,8 @@ def explain_retirement(name: str) -> Finding:
     return Finding(
         "REDIS_SITE_RETIRED",
         f"{name} is retired and rejects writes, because another site was promoted in its place",
-        "To follow that site, set redis_external_primary. To accept writes again, without those of that site, stop "
-        f"that site and run cistern.core.redis with {option}",
+        "To follow that site, run cistern.core.redis with redis_external_primary in the inventory. To accept writes "
+        f"again, without those of that site, stop that site and run cistern.core.redis with {option}",
     )
 
 

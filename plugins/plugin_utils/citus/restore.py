@@ -81,6 +81,8 @@ def plan_cluster_restore(
 ) -> ClusterRestore:
     """Select the restore point and each node's base backup. `journals` has the progress of an earlier restore."""
     unfinished = {journal.point for journal in journals.values() if not journal.admits_clients}
+    finished = {journal.point if journal.state == "done" else "" for journal in journals.values()}
+    restored = finished.pop() if len(finished) == 1 else ""
     try:
         to = _resolve_target(request.to, unfinished, repository.points)
         has_ended = any(journal.state == "done" and journal.point == to for journal in journals.values())
@@ -91,7 +93,7 @@ def plan_cluster_restore(
             raise BackupFailed(Finding("RESTORE_IN_PROGRESS", problem, f"Specify {name} to finish it first"))
         have_data = all(_has_downloaded_backup(journals.get(node.host, Journal()), to) for node in request.nodes)
         if to == FORMER and not unfinished:
-            return _plan_undo(request, disks)
+            return _plan_undo(request, disks, restored)
         if to == FORMER or (unfinished and have_data):
             # The nodes already have the data, so this works even if the repository is unreachable.
             return ClusterRestore({node.host: resumed for node in request.nodes})
@@ -107,7 +109,8 @@ def plan_cluster_restore(
     # Disk space is not checked on nodes that are resuming an interrupted restore.
     checked = {host: disk for host, disk in disks.items() if journals.get(host, Journal()).admits_clients}
     lost, omitted = ([], []) if unfinished else (request.lost, request.omitted)
-    state = RestoreState(request.database, checked, _find_size_drops(repository, point.cluster), lost, omitted)
+    drops = _find_size_drops(repository, point.cluster)
+    state = RestoreState(request.database, checked, drops, lost, omitted, restored)
     return ClusterRestore(plan.nodes, [*plan.errors, *_list_refusals(plan.nodes | copies, state, request)], point)
 
 
@@ -119,10 +122,11 @@ def _list_refusals(plans: Mapping[str, RestorePlan], state: RestoreState, reques
     return []
 
 
-def _plan_undo(request: Request, disks: Mapping[str, Disk]) -> ClusterRestore:
+def _plan_undo(request: Request, disks: Mapping[str, Disk], restored: str) -> ClusterRestore:
     """Plan the return to the previous data. Only the primaries of that time have all of its commits."""
     plans = {node.host: RestorePlan(FORMER) for node in request.nodes}
-    errors = _list_refusals(plans, RestoreState(request.database, {}, {}, request.lost, request.omitted), request)
+    state = RestoreState(request.database, {}, {}, request.lost, request.omitted, restored)
+    errors = _list_refusals(plans, state, request)
     for node in request.nodes:
         if node.host not in disks or disks[node.host].has_previous:
             continue

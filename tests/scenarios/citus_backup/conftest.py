@@ -42,7 +42,7 @@ def restore_after_failure(request, playbook, cluster):
     yield
     if getattr(request.node, "failed", False):
         playbook.run(
-            {"cistern_target": "chat", "citus_restore_to": "latest", "cistern_confirm": [*cluster]},
+            {"cistern_target": "chat", "citus_restore_to": "latest", "cistern_confirm": ["chat", *cluster]},
             name="citus_restore",
         )
 

@@ -22,6 +22,7 @@ HERE = Path(__file__).parent
 SITE = "/usr/lib/python3/dist-packages"
 NUMBERS = itertools.count(20)
 CACHE, CHAT = {"cistern_target": "cache"}, {"cistern_target": "chat"}
+REPEATED_RESTORE = {**CHAT, "citus_restore_to": "latest", "cistern_confirm": "chat"}
 
 
 def change_redis():
@@ -44,7 +45,7 @@ OPERATIONS = {
     "citus converge": ("citus", "citus", change_citus, ["--diff"]),
     "citus doctor": ("citus", "doctor", dict, ["--limit", "citus"]),
     "citus backup": ("citus", "citus_backup", lambda: CHAT, []),
-    "citus restore": ("citus", "citus_restore", lambda: {**CHAT, "citus_restore_to": "latest"}, []),
+    "citus restore": ("citus", "citus_restore", lambda: REPEATED_RESTORE, []),
     "redis removal": (
         *("redis", "redis_remove"),
         *(lambda: {**CACHE, "cistern_confirm": "cache", "redis_remove_data": True}, []),

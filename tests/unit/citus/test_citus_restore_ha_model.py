@@ -136,6 +136,16 @@ def test_irreversible_restore_needs_confirmation_unless_it_is_resumed(metadata, 
         assert status["errors"] == [] and not status["creates_point"]
 
 
+@pytest.mark.parametrize("last", ["former", "noon"])
+@pytest.mark.parametrize(("to", "point"), [("previous", "former"), ("latest", "noon")])
+def test_repeating_a_finished_restore_or_undo_needs_confirmation(last, to, point):
+    disk = {"data_dir": "/data", "is_mount": False, "free": 1 << 40, "has_previous": True}
+    finished = dict.fromkeys(("c2", "w2"), {"disk": disk, "journal": {"state": "done", "point": last}})
+    errors = derive("restore_status", "c2", changes=finished, citus_restore_to=to)["errors"]
+    assert extract_codes(errors) == (["RESTORE_REPEATED"] if point == last else [])
+    assert derive("restore_status", "c2", changes=finished, citus_restore_to=to, cistern_confirm="chat")["errors"] == []
+
+
 def test_only_the_coordinator_creates_a_restore_point_and_only_with_backups():
     assert [host for host in GROUPS if derive("restore_status", host)["creates_point"]] == ["c2"]
     assert not derive("restore_status", "c2", citus_backup={})["creates_point"]

@@ -37,6 +37,8 @@ class RestoreState:
     # The hosts that lack their group's data, and the addresses of the registered workers that the inventory omits.
     lost: Sequence[str] = ()
     omitted: Sequence[str] = ()
+    # The target of the last restore, if all nodes have finished it.
+    restored: str = ""
 
 
 @dataclass(frozen=True)
@@ -142,6 +144,16 @@ class ReplaceData(RestoreStep):
                 f"This restore cannot be undone, because the inventory omits the workers {', '.join(state.omitted)}.",
                 "List them with citus_node_state: absent, run cistern.core.citus to drain them, and then delete them "
                 "from the inventory.",
+                state.database,
+            )
+        if self.plan.point == state.restored:
+            yield Risk(
+                "RESTORE_REPEATED",
+                "The last restore is already undone. Repeating the undo would bring the restored data back."
+                if self.plan.point == FORMER
+                else f"The cluster is already restored to {self.plan.point}. After a second restore, "
+                "citus_restore_to=previous no longer returns to the data from before the first one.",
+                "If the last run was interrupted, finish it with cistern.core.citus.",
                 state.database,
             )
         drop = state.shrunk.get(self.plan.point)
