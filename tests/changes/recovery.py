@@ -60,6 +60,7 @@ def undo_a_delete_and_its_restore(session: Session) -> None:
     session.excused.pop()
     with discard_writes(session, min(user.list_failures()[0][0] for user in both)):
         session.take_step(build_restore("previous"))
+    assert "[RESTORE_REPEATED]" in try_restore(stack, "previous").failure
     assert query(stack, "SELECT FROM messages WHERE message_id = -1") == 0
 
 
