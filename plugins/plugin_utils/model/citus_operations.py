@@ -231,6 +231,8 @@ class RestoreModel(ServerModel):
         plan = self._plan_restore()
         can_back_up = self.is_backed_up and not self.repository.error
         undo = f"cistern.core.citus_restore -e cistern_target={self.node.database} -e citus_restore_to=previous"
+        if self.requested_point == restore.PREVIOUS:
+            undo += f" -e cistern_confirm={self.node.database}"
         return RestoreStatus(
             errors=format_all(plan.errors),
             problems=format_all([*problems, *self._find_failovers_during_fetch()]),

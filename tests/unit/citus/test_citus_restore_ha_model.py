@@ -146,6 +146,11 @@ def test_repeating_a_finished_restore_or_undo_needs_confirmation(last, to, point
     assert derive("restore_status", "c2", changes=finished, citus_restore_to=to, cistern_confirm="chat")["errors"] == []
 
 
+@pytest.mark.parametrize("to", ["latest", "previous"])
+def test_printed_undo_has_the_confirmation_only_after_an_undo(to):
+    assert ("cistern_confirm=chat" in derive("restore_status", "c2", citus_restore_to=to)["undo"]) == (to == "previous")
+
+
 def test_only_the_coordinator_creates_a_restore_point_and_only_with_backups():
     assert [host for host in GROUPS if derive("restore_status", host)["creates_point"]] == ["c2"]
     assert not derive("restore_status", "c2", citus_backup={})["creates_point"]
