@@ -105,6 +105,7 @@ def remove_workers_and_restore(session: Session, to: str) -> None:
     stack.edit({key: host | {"citus_node_state": "absent"} for key, host in NEW_WORKERS.items()})
     stack.require_run("citus")
     stack.edit(dict.fromkeys(NEW_WORKERS, REVERT))
+    stack.require_run("monitoring")
     session.take_step(build_restore(to))
 
 
