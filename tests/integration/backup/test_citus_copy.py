@@ -21,7 +21,7 @@ from local_citus_backups import create_point, enable_archiving, repository_of, r
 from local_postgres import run_as_os_user
 from messages import raises
 
-pytestmark = pytest.mark.skipif(not citus_packages.get_source().is_real, reason="needs real Citus")
+pytestmark = pytest.mark.real_citus
 ROLES = ["stage_app", "stage_app_b"]
 COPY = "stage"
 

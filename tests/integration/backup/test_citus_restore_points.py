@@ -2,7 +2,6 @@
 
 import time
 
-import citus_packages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import nodes, retention
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
@@ -11,11 +10,11 @@ from local_citus_backups import create_point, run_job
 from messages import raises
 from restore_point_load import hold_transaction, start_cluster, write_continuously
 
+pytestmark = pytest.mark.real_citus
+
 
 @pytest.fixture(scope="module")
 def cluster():
-    if not citus_packages.get_source().is_real:
-        pytest.skip("needs the locks of real Citus")
     with start_cluster() as created:
         yield created
 

@@ -1,13 +1,8 @@
 """Placement and movement of rows, which only real Citus implements."""
 
-import citus_packages
 import pytest
 
-
-@pytest.fixture(scope="module", autouse=True)
-def require_real_citus():
-    if not citus_packages.get_source().is_real:
-        pytest.skip("needs real row distribution; the Citus stand-in keeps all rows on the coordinator")
+pytestmark = pytest.mark.real_citus
 
 
 def assert_rows_on(cluster, workers, messages):
