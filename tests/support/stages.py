@@ -2,6 +2,7 @@
 
 import dataclasses
 import hashlib
+import os
 import re
 import subprocess
 import time
@@ -12,6 +13,14 @@ PROGRESS_INTERVAL = 30
 # Failure lines of pytest, Ansible and Molecule.
 FAILURE = re.compile(r"\b(FAILED|ERROR) \S*tests/|^(- )?E  |\bfatal: \[|Error:")
 MAX_FAILURE_LINES = 12
+# These files affect only the stages that list them in `inputs`. Every other file affects all stages.
+SEPARATE = re.compile(
+    r".*\.md$|mkdocs\.yml$|(docs|changelogs|bench|\.github)/"
+    r"|tests/(alerts|changes|clients|collection|conformance|drill|integration|mutation|unit|vm)/"
+    r"|(molecule|tests/scenarios)/(?!shared/)[^/]+/"
+)
+SUPPORT = "tests/support/"
+PAGE = r"[a-z-]+/[A-Za-z0-9_-]+\.md"
 
 
 def format_duration(seconds):
@@ -22,7 +31,8 @@ def format_duration(seconds):
 class Stage:
     """A named command. `exit_code` is None until the command has finished.
 
-    `settings` describes whatever else influences the result. An earlier pass counts only with the same settings.
+    An earlier pass counts only with the same `settings` and the same files. `inputs` has the path prefixes of the
+    stage's own files, by default all. The directory `reports` receives its output and the durations of its tests.
     """
 
     name: str
@@ -32,20 +42,35 @@ class Stage:
     lines: list = dataclasses.field(default_factory=list)
     settings: str = ""
     has_passed_earlier: bool = False
+    inputs: tuple[str, ...] = ("",)
+    reports: Path | None = None
 
     @property
     def result(self):
         if self.has_passed_earlier:
-            return "passed earlier on this commit"
+            return "passed earlier with the same inputs"
         return {None: "NOT RUN", 0: "passed"}.get(self.exit_code, f"FAILED, exit {self.exit_code}")
+
+    def _create_report(self, extension: str) -> str:
+        if not self.reports:
+            return os.devnull
+        self.reports.mkdir(parents=True, exist_ok=True)
+        path = self.reports / f"{self.name.replace(':', '-')}.{extension}"
+        path.write_text("")
+        return str(path)
 
     def run(self, stream):
         """Run the command and collect its output. With `stream`, also print the output as it arrives."""
         started = time.monotonic()
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         try:
-            with subprocess.Popen(self.command, text=True, errors="replace", **pipes) as process:
+            environment = {**os.environ, "CISTERN_TEST_DURATIONS": self._create_report("tsv")}
+            with (
+                open(self._create_report("log"), "w", buffering=1, encoding="utf-8") as log,
+                subprocess.Popen(self.command, text=True, errors="replace", env=environment, **pipes) as process,
+            ):
                 for line in process.stdout:
+                    log.write(f"{format_duration(time.monotonic() - started)} {line}")
                     self.lines.append(line)
                     if stream:
                         print(line, end="", flush=True)
@@ -62,30 +87,52 @@ class Stage:
 
 
 class History:
-    """The stages that have passed on a repository's current commit, stored as files in `directory`.
+    """The durations of the stages that have passed, stored in `directory` under a hash of each stage's inputs.
 
     Nothing is read or recorded while the working tree has uncommitted changes.
     """
 
     def __init__(self, repository: Path, directory: Path) -> None:
-        self.repository, self.commit = repository, read_clean_commit(repository)
-        self.directory = directory / self.commit
+        self.repository = repository
+        self.directory = directory
+        self.commit = read_clean_commit(repository)
 
-    def _path(self, stage: Stage) -> Path:
-        return self.directory / f"{stage.name}-{hashlib.sha256(stage.settings.encode()).hexdigest()[:12]}"
+    def _run_git(self, *arguments: str) -> str:
+        done = subprocess.run(["git", *arguments], cwd=self.repository, stdout=subprocess.PIPE, text=True)
+        if done.returncode != 1:  # `git grep` found nothing
+            done.check_returncode()
+        return done.stdout
+
+    def _locate(self, stage: Stage, commit: str) -> Path:
+        paths = [path or "." for path in (*stage.inputs, SUPPORT)]
+        pages = tuple(self._run_git("grep", "-IEoh", PAGE, commit, "--", *paths).split())
+        entries = self._run_git("ls-tree", "-rz", commit).split("\0")
+        inputs = [entry for entry in entries if is_input(entry.partition("\t")[2], stage, pages)]
+        digest = hashlib.sha256(repr((stage.command, stage.settings, inputs)).encode()).hexdigest()
+        return self.directory / f"{stage.name}-{digest[:16]}"
 
     def restore(self, stage: Stage) -> None:
-        """Mark a stage as passed if it has passed before."""
-        if self.commit and self._path(stage).exists():
-            stage.exit_code, stage.has_passed_earlier = 0, True
+        """Mark a stage as passed if it has passed with the same inputs."""
+        if self.commit and (path := self._locate(stage, self.commit)).exists():
+            stage.exit_code = 0
+            stage.has_passed_earlier = True
+            stage.seconds = float(path.read_text() or 0)
 
     def record(self, stage: Stage) -> None:
         """Store the result of a finished stage. A failure cancels an earlier pass."""
+        if not self.commit:
+            return
+        path = self._locate(stage, self.commit)
         if stage.exit_code != 0:
-            self._path(stage).unlink(missing_ok=True)
-        elif self.commit and self.commit == read_clean_commit(self.repository):
+            path.unlink(missing_ok=True)
+        elif (current := read_clean_commit(self.repository)) and self._locate(stage, current) == path:
             self.directory.mkdir(parents=True, exist_ok=True)
-            self._path(stage).touch()
+            path.write_text(f"{stage.seconds:.0f}\n")
+
+
+def is_input(path: str, stage: Stage, pages: tuple[str, ...]) -> bool:
+    """Whether a file can affect a stage whose tests name the documentation `pages`."""
+    return path.startswith(stage.inputs) or path.endswith(pages) or not SEPARATE.match(path)
 
 
 def read_clean_commit(repository: Path) -> str:

@@ -36,15 +36,24 @@ def checkout(tmp_path):
 
 def commit(checkout):
     identity = ["-c", "user.name=test", "-c", "user.email=test@example.org", "-c", "commit.gpgsign=false"]
+    subprocess.run(["git", "add", "--all"], cwd=checkout, check=True)
     subprocess.run(["git", *identity, "commit", "--quiet", "--allow-empty", "-mtest"], cwd=checkout, check=True)
 
 
-def resume(checkout, settings="", **commands):
+def commit_file(checkout, path, text="changed"):
+    (checkout / path).parent.mkdir(parents=True, exist_ok=True)
+    (checkout / path).write_text(text)
+    commit(checkout)
+
+
+def build_stage(name, command, **fields):
+    return Stage(name, ["sh", "-c", f"echo started; {command}"], **fields)
+
+
+def resume(checkout, settings="", inputs=("",), **commands):
     """Run stages as `make test-all` does, and return the names of the stages that were started."""
     history = History(checkout, checkout.parent / "history")
-    stages = [
-        Stage(name, ["sh", "-c", f"echo started; {command}"], settings=settings) for name, command in commands.items()
-    ]
+    stages = [build_stage(name, command, settings=settings, inputs=inputs) for name, command in commands.items()]
     for stage in stages:
         history.restore(stage)
     run_stages(stages, 1, history.record)
@@ -56,8 +65,45 @@ def test_second_run_on_a_commit_repeats_only_the_stages_that_have_not_passed(che
     assert resume(checkout, good="true", bad="true") == ["bad"]
     assert resume(checkout, good="true", bad="true") == []
     assert resume(checkout, "another Citus", good="true") == ["good"]
-    commit(checkout)
+    commit_file(checkout, "README.md")
     assert resume(checkout, good="true") == ["good"]
+
+
+@pytest.mark.parametrize(
+    ("path", "is_repeated"),
+    [
+        ("README.md", False),
+        ("docs/redis/other.md", False),
+        ("tests/unit/test_new.py", False),
+        ("molecule/citus_ha/inventory.yml", False),
+        ("docs/redis/named.md", True),
+        ("molecule/citus/inventory.yml", True),
+        ("molecule/shared/create.yml", True),
+        ("tests/scenarios/conftest.py", True),
+        ("tests/support/plays.py", True),
+        ("roles/redis/tasks/main.yml", True),
+        ("unknown/file", True),
+    ],
+)
+def test_pass_survives_only_a_commit_that_cannot_affect_the_stage(checkout, path, is_repeated):
+    inputs = ("molecule/citus/", "tests/scenarios/citus/")
+    commit_file(checkout, "tests/scenarios/citus/test_page.py", 'follow("redis/named.md")')
+    resume(checkout, inputs=inputs, citus="true")
+    commit_file(checkout, path)
+    assert bool(resume(checkout, inputs=inputs, citus="true")) == is_repeated
+
+
+def test_pass_keeps_its_duration(checkout):
+    history = History(checkout, checkout.parent / "history")
+    history.record(build_stage("slow", "true", exit_code=0, seconds=75))
+    history.restore(stage := build_stage("slow", "true"))
+    assert stage.seconds == 75
+
+
+def test_stage_stores_its_output_and_the_durations_of_its_tests(tmp_path):
+    build_stage("group:name", 'echo 1.5 >> "$CISTERN_TEST_DURATIONS"', reports=tmp_path).run(stream=False)
+    assert (tmp_path / "group-name.log").read_text().endswith(" started\n")
+    assert (tmp_path / "group-name.tsv").read_text() == "1.5\n"
 
 
 def test_results_do_not_count_with_uncommitted_changes(checkout):
@@ -66,10 +112,10 @@ def test_results_do_not_count_with_uncommitted_changes(checkout):
     for _attempt in range(2):
         assert resume(checkout, clean="true") == ["clean"]
     (checkout / "file").unlink()
-    assert resume(checkout, clean="true", edited="true") == ["edited"]
+    assert resume(checkout, clean="true", edited=f"touch {checkout}/file") == ["edited"]
 
 
 def test_failure_cancels_an_earlier_pass(checkout):
     resume(checkout, flaky="true")
-    History(checkout, checkout.parent / "history").record(Stage("flaky", [], exit_code=1))
+    History(checkout, checkout.parent / "history").record(build_stage("flaky", "true", exit_code=1))
     assert resume(checkout, flaky="true") == ["flaky"]
