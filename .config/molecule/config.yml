@@ -1,12 +1,12 @@
 # Settings for all scenarios. Each scenario adds an inventory and a molecule.yml with its overrides.
-# Scenarios converge with the collection's own playbooks and ansible.cfg, so they test what users run.
+# Scenarios converge with the collection's own playbooks and the quickstart's ansible.cfg, so they test what users run.
 prerun: false               # would try to install the project from Galaxy
 dependency:
   name: galaxy
   enabled: false            # the locked Python packages include the collections
 ansible:
   env:
-    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/ansible.cfg
+    ANSIBLE_CONFIG: ${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/ansible.cfg
   executor:
     args:
       ansible_playbook:

@@ -1,5 +1,6 @@
 - name: Start the hosts of the scenario
   hosts: localhost
+  gather_facts: false
   tasks:
     - name: Start the lab containers
       ansible.builtin.command:

@@ -1,5 +1,6 @@
 - name: Remove the hosts of the scenario
   hosts: localhost
+  gather_facts: false
   tasks:
     - name: Remove the hosts and their network
       ansible.builtin.command:

@@ -17,7 +17,10 @@
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: __scenario_tests
       changed_when: true
+      # The default callback prints a failed command's output on one line.
+      failed_when: false
 
     - name: Show the test results
       ansible.builtin.debug:
-        var: __scenario_tests.stdout_lines
+        msg: "{{ __scenario_tests.stdout_lines + __scenario_tests.stderr_lines }}"
+      failed_when: __scenario_tests.rc != 0

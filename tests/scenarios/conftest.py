@@ -15,7 +15,7 @@ import faults
 import instances
 import plays
 import pytest
-from messages import extract_messages
+from messages import decode_results, extract_messages
 
 # The default playbook of each scenario, `redis` if not listed. site.yml takes twice the controller time, and Molecule
 # already runs it to converge and for the final check.
@@ -36,6 +36,7 @@ RECOVERY_TIMES = instances.ROOT / "lab/.state/recovery-times.tsv"
 # Otherwise redis-py loads the system CA bundle for every TLS connection, which stalls a test client for 70 ms. OpenSSL
 # can still find these CAs in its certificate directory.
 os.environ["SSL_CERT_FILE"] = ""
+plays.CONFIGURATION["ANSIBLE_CONFIG"] = str(instances.ROOT / "molecule/shared/ansible.cfg")
 
 
 class Run:
@@ -43,8 +44,8 @@ class Run:
 
     def __init__(self, code, output):
         self.code = code
-        self.output = output
-        self.messages = extract_messages(output)
+        self.output = decode_results(output)
+        self.messages = extract_messages(self.output)
         self.changed = sum(map(int, re.findall(r"changed=(\d+)", output)))
 
     def steps(self, name):

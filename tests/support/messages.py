@@ -1,6 +1,7 @@
 """Match errors, warnings and steps by code and values, independently of their wording."""
 
 import contextlib
+import json
 import re
 
 import pytest
@@ -8,6 +9,9 @@ from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 
 CODE = re.compile(r"\[([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\] ?")
+# A task's result in the output of Ansible's default callback, on one line or indented.
+RESULT = re.compile(r'(?<= => )\{(?:".*\}$|\n(?: .*\n)*\})', re.MULTILINE)
+JSON_ESCAPE = re.compile(r'\\(?:["\\/bfnrt]|u[0-9a-f]{4})')
 
 
 def format_message(message):
@@ -57,6 +61,15 @@ def _build_value_pattern(value):
 def parse_expected_messages(entries):
     """Return a Message for each entry of a case file. An entry is CODE or [CODE, value, ...]."""
     return [Message(entry) if isinstance(entry, str) else Message(*entry) for entry in entries or []]
+
+
+def decode_results(output: str) -> str:
+    """Undo the JSON escapes in the task results of a playbook's output, which would hide messages and secrets."""
+
+    def decode(result: re.Match[str]) -> str:
+        return JSON_ESCAPE.sub(lambda escape: json.loads(f'"{escape[0]}"'), result[0])
+
+    return RESULT.sub(decode, output)
 
 
 def extract_messages(output):

@@ -11,7 +11,7 @@ from pathlib import Path
 
 PROGRESS_INTERVAL = 30
 # Failure lines of pytest, Ansible and Molecule.
-FAILURE = re.compile(r"\b(FAILED|ERROR) \S*tests/|^(- )?E  |\bfatal: \[|Error:")
+FAILURE = re.compile(r"\b(FAILED|ERROR) \S*tests/|^\"?E  |\bfatal: \[|Error:")
 MAX_FAILURE_LINES = 12
 # These files affect only the stages that list them in `inputs`. Every other file affects all stages.
 SEPARATE = re.compile(
