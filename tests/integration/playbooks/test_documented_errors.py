@@ -1,4 +1,4 @@
-"""The validation errors that the documentation quotes have the codes that a real run prints."""
+"""The errors that docs/diagnosis/troubleshooting.md and docs/citus/setup.md quote are the output of real runs."""
 
 import os
 import shutil
