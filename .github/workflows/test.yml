@@ -106,19 +106,14 @@ jobs:
           # These scenarios test the Redis versions of specific Debian releases.
           - {scenario: redis_cluster}
           - {scenario: redis_oldest}
-          # These scenarios imitate the packages of packages.redis.io for Debian 12.
-          - {scenario: lifecycle}
-          - {scenario: redis_repository}
-          - {scenario: redis_vendor}
+          # This scenario imitates the packages of packages.redis.io for Debian 12.
+          - {scenario: redis_packages}
         # Ubuntu 22.04 has Redis 6.0. The other scenarios use features of Redis 7.
         include:
           - {scenario: citus, suite: jammy}
-          - {scenario: citus_backup, suite: jammy}
           - {scenario: redis_cluster, suite: trixie}
           - {scenario: redis_oldest, suite: bullseye}
-          - {scenario: lifecycle, suite: bookworm}
-          - {scenario: redis_repository, suite: bookworm}
-          - {scenario: redis_vendor, suite: bookworm}
+          - {scenario: redis_packages, suite: bookworm}
     env:
       LAB_SUITE: ${{ matrix.suite }}
       S: ${{ matrix.scenario }}
