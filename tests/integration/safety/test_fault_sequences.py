@@ -28,7 +28,7 @@ from local_services import Service, find_program
 from messages import extract_error_code
 
 SEQUENCES = int(os.environ.get("CISTERN_TEST_SEQUENCES") or 0)
-BATCHES = ["replication", "standalone"]
+BATCHES = ["cluster", "sentinel", "replication", "standalone"]
 if SEQUENCES:
     BATCHES = ["sentinel"] * 3 + ["cluster"] * 3 + ["replication"] * 10 + ["standalone"] * 4
 SETTINGS = settings(
