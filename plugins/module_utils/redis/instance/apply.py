@@ -16,7 +16,7 @@ from ...host.steps import apply_steps, plan_copies, require_convergence
 from .. import configuration, connection, connection_checks, topology
 from ..connection import Link
 from ..restarts import REQUESTED
-from . import checks, health, persistence, retirement, rollback, steps, write_protection
+from . import checks, health, persistence, restart_progress, retirement, rollback, steps, write_protection
 from .conf import adapt_to_host
 from .drift import list_operator_warnings
 from .observe import FAILOVER_WAIT_SECONDS, read_instance_state
@@ -135,21 +135,17 @@ def _converge(
     return _verify_standalone(spec, state, result) if link.client and not spec.deployment and not check_mode else result
 
 
-def _get_resume_marker(spec: InstanceSpec) -> str:
-    return f"{spec.unit}.unsynchronized"
-
-
 def _is_restart_done(planned: list[InstanceStep], spec: InstanceSpec, state: InstanceState) -> bool:
     """Whether a run has just restarted this replica and then failed, and only the request calls for another restart."""
     if planned != [steps.Restart(spec.unit, [REQUESTED])] or not state.replication or state.replication.is_primary:
         return False
-    return systemd.read_reload_time(_get_resume_marker(spec)) > max(state.unit.started, time.time() - RESUME_SECONDS)
+    return restart_progress.has_sync_timeout(spec.unit, since=max(state.unit.started, time.time() - RESUME_SECONDS))
 
 
 def _resume_restart(instance: Instance, check_mode: bool) -> ConfigResult:
     if not check_mode:
         _wait_after_restart(instance)
-        systemd.record_reload_time(_get_resume_marker(instance.spec), 0)
+        restart_progress.clear_sync_timeout(instance.spec.unit)
     note = Finding(
         "REDIS_RESTART_RESUMED",
         f"{instance.spec.unit} is not restarted again, because the previous run restarted it before it failed",
@@ -162,7 +158,7 @@ def _wait_after_restart(instance: Instance) -> None:
     try:
         _wait_until_replicas_in_sync(instance, IN_SYNC_SECONDS)
     except TimeoutError:
-        systemd.record_reload_time(_get_resume_marker(instance.spec), time.time())
+        restart_progress.record_sync_timeout(instance.spec.unit)
         raise
 
 
