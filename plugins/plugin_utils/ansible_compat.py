@@ -31,9 +31,13 @@ VERSION = tuple(int(part) for part in release.__version__.split(".")[:2])
 IS_SUPPORTED = VERSION >= (2, 16)
 HAS_DATA_TAGGING = VERSION >= (2, 19)
 
+_import_failure = ""
 if HAS_DATA_TAGGING:
-    from ansible._internal._task import TaskContext
-    from ansible._internal._templating._engine import TemplateMode
+    try:
+        from ansible._internal._task import TaskContext
+        from ansible._internal._templating._engine import TemplateMode
+    except ImportError as import_error:
+        _import_failure = str(import_error)
 else:
     from ansible.executor.process import worker
     from ansible.parsing.yaml.objects import AnsibleVaultEncryptedUnicode
@@ -62,6 +66,12 @@ def require_supported_ansible() -> None:
             f"[ANSIBLE_VERSION_UNSUPPORTED] cistern.core requires ansible-core 2.16 or later, and this is "
             f"{release.__version__}. Install a newer one with: sudo apt install python3-venv && "
             "python3 -m venv ~/ansible && . ~/ansible/bin/activate && pip install --upgrade ansible"
+        )
+    if _import_failure:
+        raise AnsibleLookupError(
+            f"[ANSIBLE_INTERNALS_CHANGED] ansible-core {release.__version__} lacks an internal interface that "
+            f"cistern.core needs: {_import_failure}. Upgrade cistern.core, or install a version of ansible-core from "
+            "the support table in its README"
         )
     if not HAS_DATA_TAGGING and constants.DEFAULT_ALLOW_UNSAFE_LOOKUPS:
         raise AnsibleLookupError(

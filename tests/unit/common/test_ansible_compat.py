@@ -1,5 +1,8 @@
 """Templates give the same results on every supported version of Ansible. The stage oldest:ansible runs this too."""
 
+import runpy
+import sys
+
 import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
@@ -36,3 +39,12 @@ def test_unsupported_version_is_refused_before_any_variable_is_read(monkeypatch)
     monkeypatch.setattr(compat, "IS_SUPPORTED", False)
     with pytest.raises(AnsibleError, match=f"ANSIBLE_VERSION_UNSUPPORTED.*{compat.release.__version__}"):
         compat.TaskVariableSource(Templar(DataLoader()), {})
+
+
+@pytest.mark.skipif(not compat.HAS_DATA_TAGGING, reason="requires ansible-core 2.19")
+@pytest.mark.parametrize("module", ["ansible._internal._task", "ansible._internal._templating._engine"])
+def test_missing_internal_module_is_reported_by_the_version_check(module, monkeypatch):
+    monkeypatch.setitem(sys.modules, module, None)
+    loaded = runpy.run_path(compat.__file__)
+    with pytest.raises(AnsibleError, match=f"ANSIBLE_INTERNALS_CHANGED.*{compat.release.__version__}.*{module}"):
+        loaded["require_supported_ansible"]()
