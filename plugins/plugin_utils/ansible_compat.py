@@ -333,21 +333,11 @@ class _TaggedEvaluators:
 
     def __init__(self, templar: Templar) -> None:
         self._templar = templar
-        self._compiled: dict[tuple[object, ...], object] = {}
 
     def create(self, variables: Variables) -> Callable[[object], Any]:
         engine = self._templar.copy_with_new_env(available_variables=variables)._engine
-        if hasattr(engine, "_compile_template"):
-            engine._compile_template = functools.partial(self._compile_once, engine._compile_template)
         # Inside a lookup, Templar.template() would return lazy containers and defer errors.
         return functools.partial(engine.template, mode=TemplateMode.ALWAYS_FINALIZE)
-
-    def _compile_once(self, compile_template: Callable[[str, Any], object], template: str, options: Any) -> object:
-        """Share compiled templates between hosts. Ansible would compile each default of a role again for every host."""
-        key = (str(template), options.escape_backslashes, options.overrides)
-        if key not in self._compiled:
-            self._compiled[key] = compile_template(template, options)
-        return self._compiled[key]
 
 
 class _UntaggedEvaluators:
