@@ -17,12 +17,13 @@ BENCH = Path(__file__).resolve().parent
 ROOT = BENCH.parent
 LAB = ROOT / "inventories/lab-all"
 STATE = BENCH / ".state"
+EMPTY_CONFIG = STATE / "empty.cfg"
 INVENTORY = BENCH / "inventory"
 PASSWORD = "throw-away-of-the-bench"
 CACHE_FAMILIES = {"message": {"key": "message:{message_id}", "ttl": 300}}
 SUBNET = "10.213.8"
 RUN_SECONDS = 900
-# Every Ansible run uses the shipped ansible.cfg, but with the default callback.
+# Ansible runs with its default callback, and except in DefaultConfiguration with the shipped ansible.cfg.
 ENVIRONMENT = {
     **{key: text for key, text in os.environ.items() if not key.startswith(("ANSIBLE_", "PYTHON"))},
     "ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"),
@@ -342,12 +343,44 @@ class Peer(Ansible):
         return PEER_SETTINGS[self.name](maxmemory) if self.can_change else {}
 
     def playbook(self):
-        path = STATE / f"{self.slug}.yml"
-        write_json(path, [{"hosts": "all", "become": True, "gather_facts": True, "roles": [self.name]}])
-        return path
+        return write_role_playbook(self.slug, self.name)
 
     def environment(self):
         return {"ANSIBLE_ROLES_PATH": str(self.directory.parent)}
+
+
+class DefaultConfiguration(Ansible):
+    """Another provisioner's role, on the same hosts, with an empty ansible.cfg and in a play that gathers facts."""
+
+    def __init__(self, base, role):
+        super().__init__(base.name, base.index)
+        self.base = base
+        self.role = role
+        self.can_change = base.can_change
+
+    def settings(self, maxmemory):
+        return self.base.settings(maxmemory)
+
+    def prepare(self, count, maxmemory):
+        super().prepare(count, maxmemory)
+        EMPTY_CONFIG.write_text("")
+
+    def playbook(self):
+        return write_role_playbook(self.slug, self.role)
+
+    def environment(self):
+        return {
+            **self.base.environment(),
+            "ANSIBLE_CONFIG": str(EMPTY_CONFIG),
+            "ANSIBLE_COLLECTIONS_PATH": str(ROOT / "collections"),
+        }
+
+
+def write_role_playbook(name, role):
+    """Write a playbook that gathers facts and applies one role, and return its path."""
+    path = STATE / f"{name}.yml"
+    write_json(path, [{"hosts": "all", "become": True, "gather_facts": True, "roles": [role]}])
+    return path
 
 
 def write_json(path, data):
@@ -360,6 +393,15 @@ def create_three_host_setups(selection):
     others = {"sentinel": CisternSentinel("Sentinel", 3), "tls": SecuredSentinel("TLS", 7), "citus": Citus("Citus", 4)}
     wanted = {*selection, *(["sentinel"] if "tls" in selection else [])}
     return [Cistern("Cistern", 2), *[other for word, other in others.items() if word in wanted]]
+
+
+def create_default_configuration_setups(participants):
+    """Return Cistern and the third-party roles among `participants`, with Ansible's default configuration."""
+    return [
+        DefaultConfiguration(each, each.name if isinstance(each, Peer) else "cistern.core.redis")
+        for each in participants
+        if isinstance(each, (Cistern, Peer))
+    ]
 
 
 def create_high_availability_setups():

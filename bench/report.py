@@ -13,8 +13,13 @@ import tls
 
 CASES = {"first": "first run", "unchanged": "no change", "change": "one setting changed"}
 PEER = "geerlingguy.redis"
-# {case: the largest fraction of the peer's time that Cistern may take on LIMITED_HOSTS hosts}
-LIMITS = {"unchanged": 0.6, "change": 0.95, "first": 1.45}
+# {key in results.json: the ansible.cfg of those runs}
+CONFIGURATIONS = {"runs": "tuned", "defaults": "default"}
+# For each configuration, {case: the largest fraction of the peer's time that Cistern may take on LIMITED_HOSTS hosts}
+LIMITS = {
+    "runs": {"unchanged": 0.6, "change": 0.95, "first": 1.45},
+    "defaults": {"unchanged": 0.75, "change": 0.95, "first": 1.35},
+}
 LIMITED_HOSTS = 4
 # An unchanged site.yml, as a multiple of a ping.
 SITE_LIMIT = 3.5
@@ -32,7 +37,7 @@ BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench
 
 
 def collect_results(benches, sizes, repeat, elapsed_seconds):
-    """Return the content of results.json. `benches` maps runs, three, many, site and ha to a Bench."""
+    """Return the content of results.json. `benches` maps runs, defaults, three, many, site and ha to a Bench."""
     bench = benches["runs"]
     with open("/proc/meminfo", encoding="utf-8") as file:
         memory = int(re.search(r"MemTotal:\s+(\d+)", file.read()).group(1)) // 1024
@@ -86,12 +91,13 @@ def compare_three_host_setups(data):
 
 def build_rows(data):
     """Yield the heading and the rows of the main table, as lists of strings."""
-    median = index_medians(data)
     restarts = {tuple(pair) for pair in data["restarts_servers"]}
-    yield ["Hosts", "Run", *data["contenders"]]
-    for count in data["hosts"]:
+    yield ["Hosts", "Run", "ansible.cfg", *data["contenders"]]
+    measured = dict.fromkeys((key, run["hosts"]) for key in CONFIGURATIONS for run in data.get(key, []))
+    for key, count in measured:
+        median = index_medians(data, key)
         for case, title in CASES.items():
-            row = [str(count), title]
+            row = [str(count), title, CONFIGURATIONS[key]]
             for name in data["contenders"]:
                 seconds = median.get((name, count, case))
                 cistern = median.get(("Cistern", count, case))
@@ -106,13 +112,13 @@ def build_rows(data):
 def format_markdown(data):
     """Return the generated section of docs/concepts/performance.md."""
     lines = ["| " + " | ".join(row) + " |" for row in build_rows(data)]
-    lines.insert(1, "|---:|---|" + "---:|" * len(data["contenders"]))
+    lines.insert(1, "|---:|---|---|" + "---:|" * len(data["contenders"]))
     machine, versions = data["machine"], data["versions"]
     lines += [
         "",
         LEGEND,
         *format_three_host_summary(data),
-        *format_ratio_table(data),
+        *format_ratios(data),
         f"Measured on {data['date']}, with the controller and all hosts on one machine ({machine['cores']} cores, "
         f"{machine['memory_mb'] / 1024:.0f} GB); "
         + ", ".join(f"{name} {version}" for name, version in versions.items())
@@ -129,9 +135,9 @@ def format_three_host_summary(data):
     )
 
 
-def format_ratio_table(data):
-    rows = [f"| {label} | {ratio:.2f} |" for label, ratio, _limit in compute_ratios(data)]
-    return ["| Comparison | Time ratio |", "|---|---:|", *rows, ""] if rows else []
+def format_ratios(data):
+    rows = [f"* {label}: {ratio:.2f}" for label, ratio, _limit in compute_setup_ratios(data)]
+    return ["Time ratios:", "", *rows, ""] if rows else []
 
 
 def save_and_print_results(data, path, is_complete):
@@ -146,7 +152,7 @@ def save_and_print_results(data, path, is_complete):
     for row in table:
         print(
             "  ".join(
-                text.ljust(width) if column == 1 else text.rjust(width)
+                text.ljust(width) if column in (1, 2) else text.rjust(width)
                 for column, (text, width) in enumerate(zip(row, widths, strict=True))
             )
         )
@@ -164,13 +170,19 @@ def save_and_print_results(data, path, is_complete):
         )
 
 
-def compute_ratios(data):
-    """Yield (description, ratio, limit or None) for each comparison that was measured."""
-    median = index_medians(data)
-    for case, limit in LIMITS.items():
-        reference, peer = (median.get((name, LIMITED_HOSTS, case)) for name in ("Cistern", PEER))
-        if reference and peer:
-            yield f"{LIMITED_HOSTS} hosts, {CASES[case]}: Cistern vs. {PEER}", reference / peer, limit
+def compute_peer_ratios(data):
+    """Yield (description, ratio, limit) for each comparison with PEER that was measured."""
+    for key, configuration in CONFIGURATIONS.items():
+        median = index_medians(data, key)
+        for case, limit in LIMITS[key].items():
+            reference, peer = (median.get((name, LIMITED_HOSTS, case)) for name in ("Cistern", PEER))
+            if reference and peer:
+                label = f"{LIMITED_HOSTS} hosts, {configuration} ansible.cfg, {CASES[case]}: Cistern vs. {PEER}"
+                yield label, reference / peer, limit
+
+
+def compute_setup_ratios(data):
+    """Yield (description, ratio, limit or None) for each measured comparison that the main table lacks."""
     for kind, reference, other in compare_three_host_setups(data):
         yield f"3 hosts, no change: {KINDS[kind][1]} vs. {KINDS[kind][2]}", other / reference, None
     median = index_medians(data, "site")
@@ -191,7 +203,7 @@ def compute_ratios(data):
 def check_limits(data):
     """Print the ratios, and return whether all measured ones are within their limits."""
     is_within_limits = True
-    for label, ratio, limit in compute_ratios(data):
+    for label, ratio, limit in (*compute_peer_ratios(data), *compute_setup_ratios(data)):
         print(f"{label}: {ratio:.2f}" + (f" (limit {limit})" if limit else ""))
         is_within_limits = is_within_limits and (limit is None or ratio <= limit)
     if PEER not in data["contenders"]:

@@ -4,12 +4,12 @@
     BENCH_HOSTS="1 4" make bench          only these host counts (up to 8) or setups
     BENCH_REPEAT=3 make bench             rounds (default 5); first runs are repeated a third as often
     BENCH_PEERS=~/roles make bench        also time each role in ~/roles
-    BENCH_HOSTS="4 site" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
+    BENCH_HOSTS="4 defaults site ha" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
 
-Setups: sentinel, tls and citus (3 hosts each), many (32 instances on 8 machines), site (the lab) and ha (Citus with
-and without high availability, on 4 hosts).
+Setups: sentinel, tls and citus (3 hosts each), many (32 instances on 8 machines), site (the lab), ha (Citus with
+and without high availability, on 4 hosts) and defaults (the roles with Ansible's default configuration, on 4 hosts).
 
-Ansible runs with its default callback. The limits are in report.py; three need geerlingguy.redis in BENCH_PEERS.
+Ansible runs with its default callback. The limits are in report.py; six need geerlingguy.redis in BENCH_PEERS.
 The tools alternate within each round, so background load affects all of them; the table shows medians. Each tool has
 its own hosts, which are recreated before every first run. After each run, the servers' configuration is verified
 (not timed), and a tool that fails is excluded. `ping` is `ansible all -m ping -b` on Cistern's hosts.
@@ -34,7 +34,7 @@ HOSTS_PY = provisioners.ROOT / "lab" / "hosts.py"
 ALL_HOSTS = provisioners.INVENTORY / "all.yml"
 DEFAULT_HOST_COUNTS = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
-LARGE_SETUPS = ["many", "site", "ha"]
+LARGE_SETUPS = ["defaults", "many", "site", "ha"]
 # The maxmemory setting alternates between these values.
 SMALL, BIG = "128mb", "192mb"
 BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
@@ -194,7 +194,7 @@ class Bench:
 
 def main():
     provisioners.compile_ansible()
-    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus many site ha").split()
+    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus defaults many site ha").split()
     sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))
     peers = os.environ.get("BENCH_PEERS", "")
@@ -207,11 +207,15 @@ def main():
     bench, three = Bench(participants), Bench(provisioners.create_three_host_setups(selection))
     many, site = Bench(provisioners.create_scaling_setups()), Bench(provisioners.create_lab_setups())
     ha = Bench(provisioners.create_high_availability_setups())
+    defaults = Bench(provisioners.create_default_configuration_setups(participants))
     start = time.monotonic()
     try:
         install_pyinfra()
         for count in sizes:
             bench.run_host_count(count, repeat)
+        if "defaults" in selection:
+            print("With Ansible's default configuration:", flush=True)
+            defaults.run_host_count(report.LIMITED_HOSTS, repeat)
         if {*selection} & {*KINDS}:
             three.run_three_host_setups(repeat)
         if "many" in selection:
@@ -231,10 +235,10 @@ def main():
                 for name, address in each.hosts(8).items()
             },
         )
-    bench.failed |= three.failed | many.failed | site.failed | ha.failed
-    results = report.collect_results(
-        {"runs": bench, "three": three, "many": many, "site": site, "ha": ha}, sizes, repeat, time.monotonic() - start
-    )
+    bench.failed |= three.failed | many.failed | site.failed | ha.failed | defaults.failed
+    bench.restarted |= defaults.restarted
+    benches = {"runs": bench, "defaults": defaults, "three": three, "many": many, "site": site, "ha": ha}
+    results = report.collect_results(benches, sizes, repeat, time.monotonic() - start)
     is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
     report.save_and_print_results(
         results,
