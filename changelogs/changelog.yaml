@@ -8,6 +8,12 @@ releases:
           inventory before any change, report drift in check mode, and refuse to destroy
           data without a confirmation. Real Ubuntu hosts are untested; see the support
           table in the README.
+        - A documented effect for changing or deleting each variable on a running
+          deployment. A change that a run cannot make is refused first.
+        - Operations that change only their ``cistern_target``, and a lock against
+          concurrent runs. A run that loses its lock stops.
+        - A check before a restart that the server can start again, log rotation,
+          and copies of replaced files that Cistern did not write.
         - Support for ansible-core 2.16, as in Ubuntu 24.04, and later.
         - Installation of Redis into a machine image, and notices for the variables
           of other Redis roles.
@@ -15,6 +21,8 @@ releases:
           with Redis modules and several instances per machine.
         - Live Redis configuration changes, rolling restarts, planned switchover,
           upgrades, online resharding and removal.
+        - Spreading of Redis Cluster primaries across machines, with an alert if one
+          machine has half of them.
         - Proxies on each application host, which provide one address that follows
           the Redis primary and one that follows the primary Citus coordinator.
         - Tested compatibility with common job queues, frameworks and drivers. A Redis
@@ -23,7 +31,8 @@ releases:
         - Adoption of existing Redis servers and Sentinels, and migration from Redis
           7.2 or earlier to Valkey.
         - Live migration and standby sites for Redis, with ``redis_external_primary``
-          and ``cistern.core.redis_promote``.
+          and ``cistern.core.redis_promote``. The former site rejects writes until
+          you fail back or reopen it.
         - Citus clusters with workers, distributed tables, users and extensions from
           the inventory, and with a choice of locale, PgBouncer, shard rebalancing
           and upgrades.
@@ -32,9 +41,13 @@ releases:
           are passed through.
         - Backup and restore with restic for Redis and pgBackRest for Citus, verified
           by scheduled test restores.
+        - Citus restore points every five minutes, undoing a restore, staging copies
+          under other names, and a procedure to recover one table.
         - Replacement of a dead Redis or Citus machine.
         - Rolling reboots with ``cistern.core.reboot``, which moves the primaries
           away first.
+        - Procedures for a planned outage, and for upgrades of the operating system
+          and of Cistern.
         - TLS and mTLS, Redis ACL users, password and certificate rotation, systemd
           sandboxes and an nftables firewall.
         - Prometheus, Alertmanager, exporters, alert rules with runbooks, and Grafana
@@ -46,7 +59,8 @@ releases:
         - Validation of a whole inventory without its hosts, ``cistern.core.validate``,
           and testinfra checks that fail on drift, ``cistern.core.verify``.
         - Connection settings in the application's ``.env`` file, which keeps its other
-          lines, and cache warming, invalidation and reports.
+          lines, and cache warming, invalidation and reports. Scheduled warming renews
+          keys before they expire.
       summary: 'The first release of ``cistern.core``. Variables, playbook names,
         metrics, and the health, doctor and confirmation codes are stable:
         an incompatible change needs a new major version. Other codes, modules and
