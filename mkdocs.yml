@@ -154,6 +154,7 @@ nav:
       - reference/modules.md
       - Filters: reference/filters.md
       - reference/codes.md
+      - concepts/state.md
       - changes.md
   - Alerts:
       - alerts.md
