@@ -1,6 +1,10 @@
 """The sandbox of temporary servers, as far as it can be tested without systemd."""
 
+import multiprocessing
+import os
 import re
+import select
+import signal
 import socket
 from pathlib import Path
 
@@ -25,6 +29,25 @@ def test_program_does_not_run_if_systemd_fails(tmp_path, monkeypatch):
     with pytest.raises(sandbox.Unavailable, match="HOST_SANDBOX_FAILED"):
         sandbox.run(["touch", f"{tmp_path}/marker"], user, limits=sandbox.Limits(libraries=None))
     assert not (tmp_path / "marker").exists()
+
+
+def test_program_ends_when_its_caller_is_killed(tmp_path):
+    def call():
+        with sandbox.Process(["sh", "-c", "exec >pipe; echo $$; exec sleep 60"], str(tmp_path), None) as process:
+            process.wait()
+
+    os.mkfifo(tmp_path / "pipe")
+    caller = multiprocessing.get_context("fork").Process(target=call, daemon=True)
+    with open(os.open(tmp_path / "pipe", os.O_RDONLY | os.O_NONBLOCK), "rb") as pipe:
+        caller.start()
+        assert select.select([pipe], [], [], 20)[0], "the program did not start"
+        pid = int(pipe.readline())
+        caller.kill()
+        caller.join()
+        # The pipe reports end of file when the program has ended.
+        if not select.select([pipe], [], [], 20)[0]:
+            os.kill(pid, signal.SIGKILL)
+            pytest.fail("the program outlived its caller")
 
 
 def test_socket_of_the_program_cannot_be_redirected(tmp_path):

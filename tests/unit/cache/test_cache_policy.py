@@ -165,6 +165,13 @@ def test_cache_metrics_job_file_contains_only_the_settings_needed_for_a_scan():
     assert find_file(derive("units", QUERY), "cache-metrics-redis.json")["absent"]
 
 
+@pytest.mark.parametrize("is_monitored", [True, False])
+def test_exported_metrics_are_removed_only_without_monitoring(is_monitored):
+    files = derive("units", QUERY, groups={"monitoring": ["m"]}, cistern_monitoring=is_monitored)["files"]
+    removed = [file["path"] for file in files if file["absent"] and file["path"].endswith(".prom")]
+    assert removed == ([] if is_monitored else ["/var/lib/prometheus/node-exporter/cistern-cache-redis.prom"])
+
+
 def test_removing_the_metrics_timer_also_stops_a_running_job():
     stopped = {unit["name"] for unit in derive("units", QUERY)["units"] if unit["absent"]}
     assert {"cistern-cache-metrics-redis.timer", "cistern-cache-metrics-redis.service"} <= stopped

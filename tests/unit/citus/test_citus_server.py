@@ -7,7 +7,7 @@ import copy
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings
-from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import add_settings
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import add_settings, inspect_server
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
     find_overridden_settings,
     plan_server_changes,
@@ -17,8 +17,10 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps im
     PendingRestart,
     Reload,
     Restart,
+    WriteFile,
     WriteSettings,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host import systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from case_files import Cases
 from citus_servers import build_server, build_spec
@@ -40,6 +42,24 @@ def test_postgresql_server_plan_has_the_expected_steps_or_refusals(case_name):
         assert plan_server_changes(want, have) == parse_expected_messages(case["steps"])
         assert list(find_overridden_settings(want, have)) == parse_expected_messages(case.get("notes"))
     assert (want, have) == untouched
+
+
+def test_new_cluster_rewrites_the_files_that_a_former_cluster_left(tmp_path, monkeypatch):
+    """Creating the cluster moves its configuration directory aside, including files that were up to date."""
+    leftover, other = tmp_path / "conf/pg_hba.conf", tmp_path / "ca.crt"
+    leftover.parent.mkdir()
+    for path in (leftover, other):
+        path.write_text("x")
+        path.chmod(0o640)
+    current = {"content": "x", "owner": other.owner(), "group": other.group(), "mode": "0640"}
+    request = build_spec(
+        data_dir=str(tmp_path / "data"), files=[{"path": str(path), **current} for path in (leftover, other)]
+    )
+    monkeypatch.setattr(type(request), "config_dir", str(leftover.parent))
+    monkeypatch.setattr(systemd, "read_unit_states", lambda names: dict.fromkeys(names, systemd.UnitState()))
+    server = inspect_server(request, may_rotate=False)
+    steps = plan_server_changes(server.spec, server.state)
+    assert [WriteFile(file) in steps for file in request.files] == [True, False]
 
 
 # -- Module phases
