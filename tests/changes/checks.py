@@ -106,6 +106,12 @@ def check_prediction(predicted: Run, done: Run, restarted: list[str]) -> Iterato
         yield f"check mode: did not predict the restart of {restarted}"
 
 
+def check_idempotence(stack: Stack) -> Iterator[str]:
+    again = stack.run("", "--check")
+    if again.code or again.changed_hosts:
+        yield f"check mode: reports changes after the run: {again.steps or again.failure}"
+
+
 def check_bystander(before: Snapshot, after: Snapshot) -> Iterator[str]:
     yield from (f"target: restarted {server}" for server in list_restarted(before, after) if BYSTANDER in server)
     own = re.compile(rf"\S+ \S+ \w+ \S*({BYSTANDER}|redis-server@other)")
@@ -217,6 +223,9 @@ class Session:
 
     `snapshots` has the first state that each inventory led to. `excused` are the periods (monotonic times) in which a
     fault may lose acknowledged writes.
+
+    With `saves_runs`, only the first refusal also runs in check mode, which the validation ignores. A return to an
+    earlier inventory without a restart leaves the doctor and the repeated check-mode run to the next batch.
     """
 
     stack: Stack
@@ -225,6 +234,8 @@ class Session:
     snapshots: dict[str, Snapshot] = dataclasses.field(default_factory=dict)
     excused: list[tuple[float, float]] = dataclasses.field(default_factory=list)
     reports: str = ""
+    saves_runs: bool = False
+    has_predicted_refusal: bool = False
 
     @classmethod
     def provision(cls, stack: Stack) -> Session:
@@ -282,11 +293,12 @@ class Session:
                 return [f"users: cannot write with the new settings: {error}"]
             return self.check_writing(current) or [problem for user in current for problem in self.check_data(user)]
 
-    def check_health(self, both: list[User], after: Snapshot) -> list[str]:
+    def check_health(self, both: list[User], after: Snapshot, runs_doctor: bool = True) -> list[str]:
         """Apply the checks that also follow a fault."""
         stack, since = self.stack, time.time()
         problems = self.check_users(both)
-        problems += check_doctor(stack, not any(problem.startswith("users:") for problem in problems))
+        if runs_doctor or problems:
+            problems += check_doctor(stack, not any(problem.startswith("users:") for problem in problems))
         problems += [f"units: {unit} has failed" for unit in after.failed]
         if stack.name == "citus" and stack.get("citus_backup"):
             problems += check_citus_backup(stack, after)
@@ -310,6 +322,11 @@ class Session:
             else:
                 problems = self._run_operation(step) if step.operation else self._run_routine(step, interrupt)
             after = self.latest
+            inventory = json.dumps(stack.edits, sort_keys=True)
+            is_routine = step.effect != REFUSED and not step.operation
+            defers_runs = self.saves_runs and is_routine and step.effect != RESTART and inventory in self.snapshots
+            if is_routine and not defers_runs:
+                problems += check_idempotence(stack)
             problems += [*check_effect(step, stack.expand(step.shows), before, after), *check_bystander(before, after)]
             unchanged = [user for user in both if user.login in users.list_logins(stack)]
             for user in unchanged if step.effect != RESTART and not step.operation else []:
@@ -317,9 +334,9 @@ class Session:
                     problems.append(f"users: {user.login} failed {count} times in a row: {user.list_failures()[-1]}")
             # After a refusal that changed nothing, the hosts are as the previous step's checks found them.
             is_as_before = step.effect == REFUSED and not problems
-            problems += self.check_users(both) if is_as_before else self.check_health(both, after)
+            problems += self.check_users(both) if is_as_before else self.check_health(both, after, not defers_runs)
         if not step.operation:
-            earlier = self.snapshots.setdefault(json.dumps(stack.edits, sort_keys=True), after)
+            earlier = self.snapshots.setdefault(inventory, after)
             problems += check_revert(earlier, after, self.reports)
         raise_if_any(problems)
         return unchanged
@@ -344,11 +361,7 @@ class Session:
         if interrupt:
             interrupt(self.stack)
             self.latest = self.stack.take_snapshot()
-        problems = [problem for _ in range(step.runs) for problem in self._predict_and_run(step)[1]]
-        again = self.stack.run("", "--check")
-        if again.code or again.changed_hosts:
-            problems.append(f"check mode: reports changes after the run: {again.steps or again.failure}")
-        return problems
+        return [problem for _ in range(step.runs) for problem in self._predict_and_run(step)[1]]
 
     def _run_operation(self, step: Step) -> list[str]:
         self.stack.edit(PENDING)
@@ -363,7 +376,12 @@ class Session:
         old = {variable: stack.get(variable) for variable in variables}
         stack.edit(step.edits)
         new = {variable: stack.get(variable) for variable in variables}
-        done, problems = self._predict_and_run(step)
+        if self.saves_runs and self.has_predicted_refusal:
+            done, problems = stack.run(), []
+            self.latest = stack.take_snapshot()
+        else:
+            done, problems = self._predict_and_run(step)
+            self.has_predicted_refusal = True
         if done.code:
             stack.edit(previous)
         return [*problems, *check_refusal(step, old, new, done)]
@@ -376,4 +394,4 @@ def describe(step: Step) -> str:
 
 def raise_if_any(problems: list[str]) -> None:
     if problems:
-        raise Broken("\n".join(problems[:60]))
+        raise Broken("\n".join(problem[:3000] for problem in problems[:60]))

@@ -7,4 +7,5 @@ from promises import ROOT
 
 def pytest_addoption(parser):
     parser.addoption("--collection", type=Path, default=ROOT, help="the checkout from which to build the collection")
-    parser.addoption("--keep", action="store_true", help="reuse and keep the hosts, and split no batch that fails")
+    parser.addoption("--keep", action="store_true", help="reuse and keep the hosts")
+    parser.addoption("--row", action="append", metavar="STACK:NAME", help="run only this row of table.py; repeatable")

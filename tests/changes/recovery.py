@@ -13,13 +13,14 @@ from concurrent.futures import ThreadPoolExecutor
 import faults
 import psycopg
 import users
+from batches import build_batches, merge_steps
 from checks import Session, list_restarted, raise_if_any, settle
 from promises import ROOT
 from stack import REVERT, Run, Stack
-from table import CITUS, RESTART, STACKS, Step
+from table import CITUS, RESTART, STACKS, WORKERS, Step
 
-# The repository keeps the stanza of a removed group, so this differs from the group in table.py.
-NEW_WORKERS = {f"citus_worker/node{number}": {"ansible_host": f"NET.1{number}", "citus_group": 3} for number in (5, 6)}
+# These rows run as part of a restore, which needs a scale-out too.
+SCALE_OUT = build_batches(CITUS)["scale-out"]
 
 
 def query(stack: Stack, statement: str) -> int:
@@ -45,7 +46,22 @@ def discard_writes(session: Session, since: float) -> Iterator[None]:
     session.excused[-1] = (since, time.monotonic())
 
 
-def undo_a_delete_and_its_restore(session: Session) -> None:
+def scale_out_and_in(session: Session, restore_to: str) -> None:
+    """In between, a restore must refuse an inventory that omits the running workers."""
+    stack = session.stack
+    session.saves_runs = False  # No batch follows.
+    addition, *removal = merge_steps(SCALE_OUT)
+    session.take_step(addition)
+    stack.edit(dict.fromkeys(WORKERS, REVERT))
+    refused = try_restore(stack, restore_to)
+    stack.edit(WORKERS)
+    assert "[CITUS_PATRONI_SCOPE_IN_USE]" in refused.failure, refused.failure
+    assert not list_restarted(session.latest, stack.take_snapshot())
+    for step in removal:
+        session.take_step(step)
+
+
+def restore_to_before_a_scale_out_and_undo(session: Session) -> None:
     stack = session.stack
     with session.write_as_both_users():
         query(stack, "INSERT INTO messages VALUES (1, 'deleted by mistake', -1, -1)")
@@ -53,6 +69,7 @@ def undo_a_delete_and_its_restore(session: Session) -> None:
         stack.require_run("citus_backup")
         requested = time.strftime("%F %T", time.gmtime())
         query(stack, "DELETE FROM messages WHERE message_id = -1")
+    scale_out_and_in(session, requested)
     with discard_writes(session, before_point):
         both = session.take_step(build_restore(requested))
     assert query(stack, "SELECT FROM messages WHERE message_id = -1") == 1
@@ -82,33 +99,6 @@ def roll_back_a_restore(session: Session) -> None:
         raise_if_any(session.check_health(both, after))
 
 
-def restore_to_before_a_scale_out(session: Session) -> None:
-    stack = session.stack
-    with discard_writes(session, time.monotonic()):
-        stack.require_run("citus_backup")
-        requested = time.strftime("%F %T", time.gmtime())
-        for number in (15, 16):
-            faults.remove_machine(stack.machines[number])
-        stack.run_lab_script("lab/hosts.py", "up", "-i")
-        stack.edit(NEW_WORKERS)
-        stack.require_run()
-        remove_workers_and_restore(session, requested)
-
-
-def remove_workers_and_restore(session: Session, to: str) -> None:
-    stack = session.stack
-    stack.edit(dict.fromkeys(NEW_WORKERS, REVERT))
-    before = stack.take_snapshot()
-    refused = try_restore(stack, to)
-    assert "[CITUS_PATRONI_SCOPE_IN_USE]" in refused.failure, refused.failure
-    assert not list_restarted(before, stack.take_snapshot())
-    stack.edit({key: host | {"citus_node_state": "absent"} for key, host in NEW_WORKERS.items()})
-    stack.require_run("citus")
-    stack.edit(dict.fromkeys(NEW_WORKERS, REVERT))
-    stack.require_run("monitoring")
-    session.take_step(build_restore(to))
-
-
 def stop_and_start_everything(session: Session) -> None:
     stack = session.stack
     with session.write_as_both_users():
@@ -136,4 +126,4 @@ def stop_and_start_everything(session: Session) -> None:
 
 # By stack.
 PROCEDURES = {stack: [stop_and_start_everything] for stack in STACKS}
-PROCEDURES[CITUS] += [undo_a_delete_and_its_restore, roll_back_a_restore, restore_to_before_a_scale_out]
+PROCEDURES[CITUS] += [restore_to_before_a_scale_out_and_undo, roll_back_a_restore]

@@ -45,6 +45,13 @@ FILES = {
     "rules.yml": "groups: [{name: shop, rules: [{alert: ShopClosed, expr: vector(0) > 1}]}]\n",
 }
 PROBE = f"python3 - <<'PROBE'\n{(HERE / 'probe.py').read_text(encoding='utf-8')}\nPROBE"
+# The settings of the quickstart's ansible.cfg. They are variables, because all stacks share the project.
+QUICKSTART = {
+    "ansible_pipelining": True,
+    "ansible_ssh_args": (
+        "-o ControlMaster=auto -o ControlPersist=60s -o ServerAliveInterval=10 -o ServerAliveCountMax=3"
+    ),
+}
 RUN_TIMEOUT_SECONDS = 1800
 # Values of an edit: delete the variable or host, or return to the stack's own value.
 DELETE, REVERT = "<deleted>", "<reverted>"
@@ -76,7 +83,7 @@ class Run:
     def failure(self) -> str:
         """The results of the first failed task."""
         found = re.search(r"^(?:fatal|failed): .*?(?=^TASK |^PLAY |\Z)", self.output, re.MULTILINE | re.DOTALL)
-        return " ".join((found[0] if found else self.output[-1500:]).split())[:3000]
+        return " ".join((found[0] if found else self.output[-1500:]).split())
 
 
 @dataclasses.dataclass(frozen=True)
@@ -114,7 +121,8 @@ class Stack:
         parts = ["common", name] if name == "citus" else ["common", "redis", name]
         documents = [yaml.safe_load((HERE / f"stacks/{part}.yml").read_text(encoding="utf-8")) for part in parts]
         lab = {"lab_state": str(ROOT / "lab/.state"), "lab_citus_version": os.environ.get("CITUS_TEST_VERSION", "13.2")}
-        self._base = functools.reduce(deep_merge, [*documents, {"all": {"vars": lab}}])
+        connection = {} if name == "standalone" else QUICKSTART
+        self._base = functools.reduce(deep_merge, [*documents, {"all": {"vars": lab | connection}}])
         numbers = sorted({*self._list_used_numbers(), *(SPARES if name == "citus" else ())})
         self.machines = {number: self._build_machine(number) for number in numbers}
         self.app = self.machines[APP]
@@ -131,7 +139,7 @@ class Stack:
             "lab_container": f"cistern-changes-{self.name}-{name}",
             "lab_network": f"changes-{self.name}",
             "lab_subnet": f"{self.network}.0/24",
-            "lab_suite": "bookworm",
+            "lab_suite": "trixie" if self.name == "citus" else "bookworm",
             "lab_keeps_bytecode": True,
             "lab_shared_dir": "/srv/shared",
         }
@@ -229,7 +237,6 @@ class Stack:
         self.run_lab_script("lab/hosts.py", "up", "-i")
         if self.name == "citus":
             self.run_lab_script("tests/support/citus_archive.py")
-            self.run_lab_script("tests/support/patroni_archive.py")
         self.require_run()
 
     def require_run(self, playbook: str = "") -> None:

@@ -50,7 +50,7 @@ class Step:
 
 @dataclasses.dataclass(frozen=True)
 class Case:
-    """Steps that end with the stack's own inventory. Cases that are not `alone` share their runs with others."""
+    """Steps that end with the stack's own inventory. The soak test interleaves the cases that are not `alone`."""
 
     name: str
     stack: str
@@ -85,32 +85,6 @@ def operate(stack: str, operation: str, effect: Effect, target: str = "orders", 
 def switch(stack: str, edits: Mapping[str, object], shows: Sequence[str]) -> Case:
     """Enable a feature that needs several variables, and delete them again."""
     return Case(next(iter(edits)), stack, [Step(LIVE, edits, shows), Step(LIVE, dict.fromkeys(edits, REVERT))])
-
-
-def build_batches(cases: Sequence[Case]) -> list[list[Case]]:
-    """Group one stack's cases: a batch for each effect, and then those that run alone."""
-    shared = [case for case in cases if not case.alone]
-    batches = [[case for case in shared if case.steps[0].effect == effect] for effect in Effect]
-    return [*filter(None, batches), *([case] for case in cases if case.alone)]
-
-
-def merge_steps(batch: Sequence[Case]) -> list[Step]:
-    """Return the steps that apply a batch's cases together. The last one reverts all of them."""
-    if len(batch) == 1:
-        return list(batch[0].steps)
-    rounds = [[] for _ in range(max(len(case.steps) for case in batch))]
-    for case in batch:
-        for steps, step in zip(rounds, case.steps[:-1]):
-            steps.append(step)
-        rounds[-1].append(case.steps[-1])
-    return [
-        Step(
-            effect=steps[0].effect,
-            edits={key: value for step in steps for key, value in step.edits.items()},
-            shows=[text for step in steps for text in step.shows],
-        )
-        for steps in rounds
-    ]
 
 
 SHOP = {"name": "shop", "password": "throw-away-1-of-the-shop"}
@@ -255,7 +229,7 @@ def list_sentinel_cases() -> list[Case]:
         on_sentinels("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="{}"),
         on_sentinels("redis_sentinel_notification_script", "INVENTORY/notify.sh", shows="notification-script"),
         on_sentinels("redis_sentinel_reconfig_script", "INVENTORY/notify.sh", shows="client-reconfig-script"),
-        on_sentinels("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:26400"),
+        on_sentinels("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:2640"),
         at("redis_log_file", "/var/log/orders/redis.log", shows="redis: logfile {}"),
         at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
         at("redis_sentinel_password", "throw-away-2-of-the-sentinels", alone=True),

@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 
 import citus_packages
 import pytest
-from checks import Broken, Session
-from recovery import PROCEDURES
+from batches import build_batches, merge_steps
+from checks import Session
+from recovery import PROCEDURES, SCALE_OUT
 from stack import REVERT, Stack, open_project
-from table import CASES, STACKS, Case, build_batches, merge_steps
+from table import CASES, STACKS
 
 
 class Lab:
@@ -27,13 +28,12 @@ class Lab:
         if self.has_failed:
             self._recover()
         self.has_failed = True
-        yield self.session
+        try:
+            yield self.session
+        except AssertionError as error:
+            print(error, flush=True)  # pytest reports it only after the last test.
+            raise
         self.has_failed = False
-
-    def run(self, batch: Sequence[Case]) -> None:
-        with self.use_session() as session:
-            for step in merge_steps(batch):
-                session.take_step(step)
 
     def _recover(self) -> None:
         self.stack.edit(dict.fromkeys(self.stack.edits, REVERT))
@@ -44,18 +44,6 @@ class Lab:
             pytest.exit("The stack's own inventory no longer applies to the hosts.", returncode=1)
         self.stack.remove_machines()
         self.session = Session.provision(self.stack)
-
-    def find_culprits(self, batch: Sequence[Case]) -> list[str]:
-        """Return the names of the cases in a failed batch that also fail alone."""
-        if len(batch) == 1:
-            return [batch[0].name]
-        culprits = []
-        for half in (batch[: len(batch) // 2], batch[len(batch) // 2 :]):
-            try:
-                self.run(half)
-            except Broken:
-                culprits += self.find_culprits(half)
-        return culprits
 
 
 @pytest.fixture(scope="session")
@@ -75,26 +63,35 @@ def lab(request, project, pytestconfig):
     return Lab(stack, pytestconfig.getoption("keep"))
 
 
-def list_rows():
+def list_batches():
     """Yield each stack's batches and then its recovery procedures, so that all of them use the same hosts."""
     for stack in STACKS:
-        for batch in build_batches([case for case in CASES if case.stack == stack]):
-            name = batch[0].name if batch[0].alone else f"{batch[0].steps[0].effect.value}-batch"
-            yield pytest.param(stack, batch, id=f"{stack}:{name}")
+        for name, batch in build_batches(stack).items():
+            if batch != SCALE_OUT:
+                yield pytest.param(stack, batch, id=f"{stack}:{name}")
         for procedure in PROCEDURES[stack]:
             yield pytest.param(stack, procedure, id=f"{stack}:{procedure.__name__}")
 
 
-@pytest.mark.parametrize(("lab", "batch"), list(list_rows()), indirect=["lab"], scope="module")
+def select_rows(names):
+    rows = {f"{case.stack}:{case.name}": case for case in CASES}
+    if unknown := set(names) - set(rows):
+        pytest.fail(f"Unknown rows: {', '.join(unknown)}. Choose from: {', '.join(rows)}", pytrace=False)
+    return [pytest.param(case.stack, [case], id=name) for name, case in rows.items() if name in names]
+
+
+def pytest_generate_tests(metafunc):
+    names = metafunc.config.getoption("row")
+    batches = select_rows(names) if names else list(list_batches())
+    metafunc.parametrize(("lab", "batch"), batches, indirect=["lab"], scope="module")
+
+
 def test_change_has_the_promised_effect(lab, batch, pytestconfig):
-    if callable(batch):
-        with lab.use_session() as session:
+    with lab.use_session() as session:
+        session.saves_runs = not pytestconfig.getoption("row")
+        if callable(batch):
             batch(session)
-        return
-    try:
-        lab.run(batch)
-    except Broken as error:
-        print(error, flush=True)
-        if len(batch) > 1 and not pytestconfig.getoption("keep"):
-            error.add_note(f"These cases also fail alone: {lab.find_culprits(batch) or 'none'}")
-        raise
+            return
+        print("Rows:", *(case.name for case in batch), flush=True)
+        for step in merge_steps(batch):
+            session.take_step(step)

@@ -4,6 +4,7 @@ import hashlib
 import itertools
 
 import pytest
+from batches import MEMBERS, build_batches, merge_steps
 from checks import check_revert
 from promises import Promise, read_entries
 from soak import FAULTS, draw_steps
@@ -29,6 +30,17 @@ def test_cases_have_unique_names_and_end_with_the_stacks_own_inventory(stack):
     for case in cases:
         edits = {key: value for step in case.steps if step.effect != REFUSED for key, value in step.edits.items()}
         assert all(value == REVERT for value in edits.values()), case.name
+
+
+@pytest.mark.parametrize("stack", STACKS)
+def test_batches_make_every_edit_of_every_case_with_its_own_effect(stack):
+    def list_edits(steps):
+        return sorted(repr((step.effect, step.operation, edit)) for step in steps for edit in step.edits.items())
+
+    cases = [case for case in CASES if case.stack == stack]
+    merged = [step for batch in build_batches(stack).values() for step in merge_steps(batch)]
+    assert list_edits(merged) == list_edits(step for case in cases for step in case.steps)
+    assert set(itertools.chain(*MEMBERS[stack].values())) <= {case.name for case in cases}
 
 
 def test_soak_draws_every_case_and_fault_in_an_order_that_depends_only_on_the_seed():

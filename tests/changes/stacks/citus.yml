@@ -1,11 +1,11 @@
 citus:
   vars:
     citus_version: "{{ lab_citus_version }}"
-    postgresql_version: '15'
+    postgresql_version: '17'
     postgresql_package_source: distribution
     citus_apt_repository:
       uri: http://NET.21:8099/archive
-      suite: bookworm
+      suite: bookworm  # The archive has this label for every release.
       components: [main]
       key: "{{ lab_state }}/citus-archive-changes-citus.asc"
     citus_ha: true
