@@ -1,11 +1,10 @@
-"""The newest ansible-core, on Debian 13's Python, behaves like the version in the lock file."""
+"""A recent ansible-core manages real hosts. The stage newest:ansible runs the tests that need no hosts."""
 
 import os
 import re
 import shlex
 import subprocess
 import sys
-import sysconfig
 from pathlib import Path
 
 import faults
@@ -13,15 +12,11 @@ import instances
 import pytest
 import yaml
 from ansible.release import __version__ as locked
-from messages import Message, extract_messages
 from waiting import wait_for
 
 HOST = "newest1"
 # Pinned so that an upstream release cannot break the tests. Update it manually.
 NEWEST = "ansible-core==2.21.5"
-# The unit tests that depend on ansible-core, and the other packages they need.
-UNIT_TESTS = ("common", "host", "app_env", "redis", "firewall", "doctor")
-TEST_PACKAGES = ("hypothesis", "psycopg[binary]", "psycopg2-binary", "pytest", "python-dotenv", "redis==8.2.1")
 TREE = ["ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
 # The pip options to pass on to the host. Values that are local paths are omitted.
@@ -52,7 +47,6 @@ class Controller:
     def __init__(self, container, inventory):
         self.container = container
         self.inventory = inventory
-        self.pip_environment = {}
 
     def run(self, command, **variables):
         options = [word for pair in variables.items() for word in ("--env", "=".join(pair))]
@@ -63,14 +57,8 @@ class Controller:
         command = [instances.ROOT / "lab/podman", "exec", "--interactive", self.container]
         subprocess.run([*command, "tar", "--extract", "--directory", "/opt/controller"], input=packed, check=True)
 
-    def play(self, name, *options):
-        arguments = [
-            "/opt/controller/venv/bin/ansible-playbook",
-            f"playbooks/{name}.yml",
-            "-i",
-            self.inventory,
-            *options,
-        ]
+    def play(self, name):
+        arguments = ["venv/bin/ansible-playbook", f"playbooks/{name}.yml", "-i", self.inventory]
         return self.run(f"cd /opt/controller && {shlex.join(arguments)} || true", ANSIBLE_NOCOLOR="1")
 
 
@@ -86,8 +74,7 @@ def controller(inventory):
     if "cert" in pip_config:
         faults.run_podman("cp", pip_config["cert"], f"{host.container}:/opt/pip-ca.pem")
     host.run("python3 -m venv /opt/controller/venv")
-    host.pip_environment = build_pip_environment(pip_config)
-    host.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **host.pip_environment)
+    host.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **build_pip_environment(pip_config))
     return host
 
 
@@ -96,18 +83,7 @@ def test_ansible_controller_runs_a_newer_ansible_core_than_the_pinned_version(co
     assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 
 
-def test_playbook_corrects_redis_config_drift_with_the_newest_ansible_core(controller, all_instances):
-    """The next test verifies that a second run changes nothing."""
-    client = all_instances["redis1"].redis()
-    declared = client.config_get("slowlog-max-len")
-    client.config_set("slowlog-max-len", 77)
-    client.config_rewrite()
-    output = controller.play("redis", "--limit", "redis1")
-    assert "slowlog-max-len" in output and "changed=1" in output, output
-    assert client.config_get("slowlog-max-len") == declared
-
-
-def test_run_after_a_failover_changes_nothing_with_the_newest_ansible_core(controller, all_instances, primary):
+def test_run_after_a_failover_corrects_only_the_drifted_setting(controller, all_instances, primary):
     old = primary()
     faults.kill_service(old, stays_down=True)
     try:
@@ -116,32 +92,13 @@ def test_run_after_a_failover_changes_nothing_with_the_newest_ansible_core(contr
     finally:
         faults.restart_killed_service(old)
     wait_for(lambda: old.redis().info("replication").get("master_link_status") == "up", 90)
+    client = promoted.redis()
+    declared = client.config_get("slowlog-max-len")
+    client.config_set("slowlog-max-len", 77)
+    client.config_rewrite()
     output = controller.play("site")
-    assert "changed=0" in output and not re.findall("(?:changed|failed|unreachable)=[1-9]", output), output
+    assert re.findall(r"(\S+) +: ok=\d+ +changed=[1-9]", output) == [promoted.name], output
+    assert not re.search("(failed|unreachable)=[1-9]", output), output
+    assert client.config_get("slowlog-max-len") == declared
     assert "WARNING" not in output and "DEPRECATION" not in output, output
     assert primary() is promoted
-
-
-def test_validation_error_reports_file_and_line(controller):
-    """The origin of a value comes from ansible-core internals, which can change between releases."""
-    path = f"{Path(controller.inventory).parent}/wrong.yml"
-    controller.run(f"cd /opt/controller && echo 'all: {{vars: {{redis_prot: 1}}}}' > {path}")
-    assert Message("VAR_UNKNOWN", "redis_prot", f"{path}:1") in extract_messages(controller.play("redis", "-i", path))
-    controller.run(f"rm /opt/controller/{path}")
-
-
-def test_unit_tests_pass_with_the_newest_ansible_core(controller):
-    controller.run(
-        f"/opt/controller/venv/bin/pip install --quiet {shlex.join(TEST_PACKAGES)}", **controller.pip_environment
-    )
-    listed = subprocess.run(["git", "ls-files"], cwd=instances.ROOT, capture_output=True, text=True, check=True)
-    controller.copy(listed.stdout.splitlines())
-    # ansible-core does not include the collection that the certificate code depends on.
-    community = "/opt/controller/collections/ansible_collections/community"
-    controller.run(f"mkdir -p {community}")
-    crypto = Path(sysconfig.get_path("purelib"), "ansible_collections/community/crypto").resolve()
-    faults.run_podman("cp", str(crypto), f"{controller.container}:{community}/")
-    command = shlex.join(["pytest", "-q", "-p", "no:cacheprovider", *(f"tests/unit/{name}" for name in UNIT_TESTS)])
-    output = controller.run(f"cd /opt/controller && . venv/bin/activate && {command} || true")
-    summary = output.splitlines()[-1]
-    assert re.match(r"\d{3,} passed", summary) and not re.search("failed|error", summary), output

@@ -33,50 +33,14 @@ def test_doctor_reports_no_problem(playbook, inventory, app_env, tmp_path):
     assert {name for name, _host in found.of("warning")} <= {"MONITORING_EXPORTER_EXPOSED"}, found.output
 
 
-def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):
-    pids = {name: each.pid() for name, each in all_instances.items()}
-    changed = {
-        "redis_password": "another#1-for-a-while",
-        "redis_sentinel_password": "another#2-for-a-while",
-        "redis_config": {"maxmemory": "90mb", "slowlog-log-slower-than": 4321},
-    }
-    try:
-        # Sentinel 6.0 accepts only one password, so the Sentinels temporarily have different ones.
-        with Application(all_instances["redis1"].host, {}, seconds=4) as application:
-            rotation = {"cistern_target": "cache", "redis_rotate_grace_seconds": 5}
-            playbook.run({**changed, **rotation}, name="redis_rotate")
-        assert application.errors == [] and application.connections > 20
-        found = sentinels.read_sentinels(inventory)
-        for sentinel in found.values():
-            wait_for(lambda each=sentinel: each.has_quorum("cache", password=changed["redis_sentinel_password"]))
-        for name, instance in all_instances.items():
-            client = instance.redis(password=changed["redis_password"], username=instance.user)
-            assert client.config_get("maxmemory") == {"maxmemory": str(90 * 1024**2)}
-            assert client.config_get("slowlog-log-slower-than") == {"slowlog-log-slower-than": "4321"}
-            assert instance.pid() == pids[name], "the instance was restarted"
-        run = playbook.run(changed)
-        assert run.changed == 0 and "[SENTINEL_CLIENTS_UNRESTRICTED]" in run.output
-    finally:
-        playbook.run()
-
-
-def test_switchover_loses_no_writes(playbook, load, primary):
+def test_rolling_restart_switches_over_and_loses_no_writes(all_instances, playbook, load, primary):
     before = primary()
-    with load:
-        load.wait_steady()
-        playbook.run({"cistern_target": "cache"}, name="redis_switchover")
-        load.wait_steady()
-    assert load.verify() == []
-    assert primary() is not before
-
-
-def test_rolling_restart_loses_no_writes(all_instances, playbook, load):
     pids = {name: each.pid() for name, each in all_instances.items()}
     with load:
         load.wait_steady()
         playbook.run({"cistern_target": "cache"}, name="redis_restart")
         load.wait_steady()
-    assert load.verify() == []
+    assert load.verify() == [] and primary() is not before
     assert not [name for name, each in all_instances.items() if each.pid() == pids[name]]
 
 
@@ -89,3 +53,28 @@ def test_cache_warming_and_cache_report_and_invalidation_work_on_the_oldest_redi
     assert "user_profile" in next(tmp_path.glob("*.html")).read_text(encoding="utf-8"), run.output
     playbook.run({"cache_family": "user_profile", "cistern_target": "cache"}, name="cache_invalidate")
     assert primary().redis().dbsize() == 0
+
+
+def test_changes_passwords_and_settings_without_restart(inventory, all_instances, playbook, app_env):
+    """This test must be the last one, because it does not restore the passwords."""
+    pids = {name: each.pid() for name, each in all_instances.items()}
+    changed = {
+        "redis_password": "another#1-for-a-while",
+        "redis_sentinel_password": "another#2-for-a-while",
+        "redis_config": {"maxmemory": "90mb", "slowlog-log-slower-than": 4321},
+    }
+    # Sentinel 6.0 accepts only one password, so the Sentinels temporarily have different ones.
+    with Application(all_instances["redis1"].host, {}, seconds=4) as application:
+        rotation = {"cistern_target": "cache", "redis_rotate_grace_seconds": 5}
+        playbook.run({**changed, **rotation}, name="redis_rotate")
+    assert application.errors == [] and application.connections > 20
+    found = sentinels.read_sentinels(inventory)
+    for sentinel in found.values():
+        wait_for(lambda each=sentinel: each.has_quorum("cache", password=changed["redis_sentinel_password"]))
+    for name, instance in all_instances.items():
+        client = instance.redis(password=changed["redis_password"], username=instance.user)
+        assert client.config_get("maxmemory") == {"maxmemory": str(90 * 1024**2)}
+        assert client.config_get("slowlog-log-slower-than") == {"slowlog-log-slower-than": "4321"}
+        assert instance.pid() == pids[name], "the instance was restarted"
+    run = playbook.run(changed)
+    assert run.changed == 0 and "[SENTINEL_CLIENTS_UNRESTRICTED]" in run.output

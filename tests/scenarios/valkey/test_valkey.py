@@ -34,7 +34,7 @@ def test_rolling_restart_keeps_the_data(cache, playbook):
     assert not {*pids} & {each.pid() for each in cache.values()} and instances.list_primaries(cache) != [primary]
     assert [each.redis().get("orders:kept") for each in cache.values()] == ["precious"] * 3
     # Valkey has rewritten its configuration files with its own directive names, such as primaryauth.
-    assert playbook.check().changed == 0
+    assert playbook.check(name="site").changed == 0
 
 
 def test_backup_is_verified_and_restored(all_instances, playbook):
@@ -52,7 +52,7 @@ def test_refuses_another_flavor_on_a_machine_with_a_server(all_instances, playbo
     server = all_instances["sessions1"]
     pid = server.pid()
     removal = {"cistern_target": "sessions", "cistern_confirm": "sessions"} if name == "redis_remove" else {}
-    run = playbook.run({**AS_REDIS, **removal}, fails=True, name=name)
+    run = playbook.run({**AS_REDIS, **removal}, ["--limit", server.name], fails=True, name=name)
     assert Message("REDIS_FLAVOR_MISMATCH") in run.messages, run.output
     assert Message("HOST_PORT_IN_USE") not in run.messages, run.output
     assert server.pid() == pid and not server.host.package("redis-server").is_installed
