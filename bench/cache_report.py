@@ -1,13 +1,15 @@
 #!/usr/bin/env python3
 """Measure the duration of the cache report's key scan, and the latency that it adds for clients.
 
-Runs on the hosts of molecule/cache and deletes all keys of the deployment `cache`. It writes a million keys, scans the
+Runs on the hosts below and deletes all keys of the deployment `cache`. It writes a million keys, scans the
 replica once, and then measures GET latency on both servers in alternating rounds with and without a scan.
 
 The replica and the scan share one core; the primary and the client share another. To exclude background load, the
 servers and the client have the highest real-time priority and the scan has the next (SCHED_RR, requires root).
 
-    molecule converge -s cache; python bench/cache_report.py
+    lab/hosts.py up -i molecule/redis_standalone/measurements.yml
+    ansible-playbook -i molecule/redis_standalone/measurements.yml playbooks/redis.yml --limit cache
+    python bench/cache_report.py
 """
 
 import argparse
@@ -31,7 +33,7 @@ import chat_policy  # noqa: E402 - needs sys.path
 import instances  # noqa: E402
 from ansible_collections.cistern.core.plugins.plugin_utils.cache import policy as cache_policy  # noqa: E402
 
-INVENTORY = ROOT / "molecule/cache/inventory.yml"
+INVENTORY = ROOT / "molecule/redis_standalone/measurements.yml"
 KEY_TTLS = {"user_profile:%d": 1800, "message:%d": 300, "user_messages:%d:50:0": 300, "unread_count:%d": 300}
 KEY_TTLS["conversation:%d:7:messages:50:0"] = 300
 LIMIT_SECONDS, LIMIT_LATENCY = 60, 0.05

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Measure how often four key families on the same timer are complete, over three TTLs.
 
-Runs on the hosts of molecule/cache. Updates the table in docs/concepts/reliability.md, and exits with status 1 if fewer
+Starts its own hosts. Updates the table in docs/concepts/reliability.md, and exits with status 1 if fewer
 than 99% of the samples find all keys of their family, or if a job fails.
 """
 
@@ -24,7 +24,7 @@ import report
 from conftest import Playbook
 from waiting import wait_for
 
-INVENTORY = str(instances.ROOT / "molecule/cache/inventory.yml")
+INVENTORY = str(instances.ROOT / "molecule/redis_standalone/measurements.yml")
 TTL, KEYS, MIN_RATIO = 100, 2000, 0.99
 # By deployment: the recommended third of the TTL, and an interval that leaves little margin.
 INTERVALS = {"cache": "33s", "media": "83s"}

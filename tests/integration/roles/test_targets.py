@@ -130,6 +130,18 @@ def test_redis_restore_test_playbook_takes_its_backup_from_the_configured_source
     assert "[RESTORE_SOURCE_INVALID] redis_restore_source: cache" in output, output
 
 
+def test_restore_test_refuses_a_deployment_that_is_not_marked_as_disposable(run):
+    output = run("redis_restore_test", REDIS, cistern_target="feed", redis_restore_test_source="cache")
+    assert_refused(output, "RESTORE_TARGET_NOT_DISPOSABLE", "feed1")
+
+
+def test_restore_refuses_an_unknown_key_family(run):
+    request = {"cistern_target": "cache", "redis_restore_to": "latest", "redis_restore_families": "-mesage"}
+    backup = {"repository": "/srv/backup/{{ redis_deployment }}", "password": "throw-away-of-the-repository"}
+    output = run("redis_restore", REDIS, redis_backup=backup, **request)
+    assert_refused(output, "RESTORE_UNKNOWN_FAMILY", "mesage", "message")
+
+
 def test_target_variable_of_one_import_role_task_does_not_leak_into_other_tasks(run):
     validate = {"import_role": {"name": "cistern.core.redis", "tasks_from": "validate", "rolespec_validate": False}}
     tasks = [validate, import_role("redis", "restart", cistern_target="cache")]

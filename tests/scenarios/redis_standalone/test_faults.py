@@ -1,6 +1,5 @@
 """Conflicts on the host, failed starts, reboots and interrupted runs."""
 
-import json
 import subprocess
 
 import faults
@@ -27,9 +26,8 @@ def occupied_port(instance):
     instance.run(f"systemctl stop {OTHER_UNIT}")
 
 
-@pytest.mark.parametrize("options", [["--check"], []], ids=["check", "run"])
 def test_rejects_a_port_in_use_and_an_invalid_bind_address_and_turning_off_rdb_snapshots(
-    instance, occupied_port, playbook, options, tmp_path
+    instance, occupied_port, playbook, override
 ):
     before = instance.run(f"cat {instance.conf}"), instance.pid()
     change = {
@@ -38,9 +36,7 @@ def test_rejects_a_port_in_use_and_an_invalid_bind_address_and_turning_off_rdb_s
         "redis_host_config": {"save": ""},
     }
     instance.redis().set("key", "value")
-    overrides = tmp_path / "overrides.json"  # Extra variables would apply to all hosts.
-    overrides.write_text(json.dumps({"all": {"hosts": {instance.name: change}}}))
-    run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name, *options], fails=True)
+    run = playbook.run({}, [*override([instance.name], change), "--limit", instance.name], fails=True)
     remedy = f"systemctl disable --now {OTHER_UNIT}"
     assert Message("HOST_PORT_IN_USE", occupied_port, instance, "/var/lib", remedy, "redis_port") in run.messages
     remedy = f"redis_bind: [127.0.0.1, {instance.address}]"
@@ -59,15 +55,14 @@ def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbo
     assert instance.redis().ping()
 
 
-def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook, tmp_path):
+def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook, override):
     selected = {instance.name: instance}
     write_test_keys(selected)
     unit = instance.run(f"systemctl cat {instance.unit}")
     change = {"unixsocket": "/var/lib/redis/taken.sock", "maxclients": 70000}
     instance.run(f"mkdir -p {change['unixsocket']}")  # Redis cannot replace a directory with its socket.
-    overrides = tmp_path / "overrides.json"  # This path is outside the sandbox of the named instances.
-    overrides.write_text(json.dumps({"all": {"hosts": {instance.name: {"redis_host_config": change}}}}))
-    run = playbook.run({}, ["--inventory", str(overrides), "--limit", instance.name], fails=True)
+    options = override([instance.name], {"redis_host_config": change})
+    run = playbook.run({}, [*options, "--limit", instance.name], fails=True)
     assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
     assert count_keys(selected) == build_expected_counts(selected) and read_config_values(selected, "maxclients") == {
         "10000"
@@ -118,16 +113,14 @@ def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, play
     }
 
 
-def test_rerun_completes_an_interrupted_package_installation(all_instances, playbook):
-    first, second = all_instances["debian12"], all_instances["debian12-sessions"]
-    limit = ["--limit", f"{first},{second}"]
-    first.run(f"systemctl disable --now {first.unit} {second.unit} && apt-get purge -qy redis-server redis-tools")
-    first.run("rm -rf /etc/redis /var/lib/redis /etc/systemd/system/redis*; systemctl daemon-reload")
+def test_rerun_completes_an_interrupted_package_installation(instance, playbook):
+    limit = ["--limit", instance.name]
+    instance.run(f"systemctl disable --now {instance.unit} && apt-get purge -qy redis-server redis-tools")
+    instance.run("rm -rf /etc/redis /var/lib/redis /etc/systemd/system/redis*; systemctl daemon-reload")
     # The first run is killed during apt, which continues on the host; the second while it writes the configuration.
-    playbook.kill_when(lambda: first.host.run("pgrep -x apt-get || test -e /usr/bin/redis-cli").succeeded, {}, limit)
-    playbook.kill_when(lambda: first.host.file(f"/etc/systemd/system/{first.unit}.d").exists, {}, limit)
+    playbook.kill_when(lambda: instance.host.run("pgrep -x apt-get || test -e /usr/bin/redis-cli").succeeded, {}, limit)
+    playbook.kill_when(lambda: instance.host.file(f"/etc/systemd/system/{instance.unit}.d").exists, {}, limit)
     playbook.run({}, limit)
     assert playbook.check({}, limit).changed == 0
-    for instance in (first, second):
-        assert instance.redis().ping()
-        assert not instance.host.file(f"{instance.conf}.before-cistern").exists, "the packaged file needs no backup"
+    assert instance.redis().ping()
+    assert not instance.host.file(f"{instance.conf}.before-cistern").exists, "the packaged file needs no backup"

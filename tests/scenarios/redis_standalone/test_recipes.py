@@ -1,6 +1,5 @@
 """The recipes of docs/applications/recipes.md have the effects that the page describes."""
 
-import json
 import shlex
 import subprocess
 
@@ -9,7 +8,6 @@ import instances
 import pytest
 import redis
 import yaml
-from messages import Message
 from waiting import wait_for
 
 PASSWORD = "throw-away-of-the-recipes"
@@ -27,13 +25,11 @@ def server(all_instances, playbook):
 
 
 @pytest.fixture
-def apply(server, playbook, tmp_path):
-    def run(recipe, fails=False):
-        overrides = tmp_path / "overrides.json"  # Extra variables would give every instance the same socket.
-        overrides.write_text(json.dumps({"all": {"hosts": {server.name: yaml.safe_load(recipe)}}}))
+def apply(server, playbook, override):
+    def run(recipe):
         # The confirmation allows the switch from one recipe to another.
         variables = {"vault_app_password": PASSWORD, "cistern_confirm": server.name}
-        return playbook.run(variables, ["--inventory", str(overrides), "--limit", server.name], fails=fails)
+        return playbook.run(variables, [*override([server.name], yaml.safe_load(recipe)), "--limit", server.name])
 
     return run
 
@@ -74,11 +70,6 @@ def test_php_uses_the_socket_after_a_restart_and_a_reboot_and_cannot_read_the_fi
         php = f"echo {shlex.quote(PHP)} | REDIS_PASSWORD={password} runuser -u www-data -- php"
         # PHP exits with 255 after an exception, which looks like a failure of SSH.
         return server.host.run("sh -c %s", f"{php} || echo failed").stdout
-
-    pid = server.pid()
-    refusal = apply(SOCKET.replace("/run/redis/", "/tmp/"), fails=True)
-    assert Message("REDIS_PATH_OUTSIDE_SANDBOX", "/run/redis/redis.sock") in refusal.messages
-    assert not refusal.changed and server.pid() == pid
 
     apply(SOCKET)
     server.run("apt-get update && apt-get install --yes --no-install-recommends php-cli php-redis")

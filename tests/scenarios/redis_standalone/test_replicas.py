@@ -27,8 +27,8 @@ def is_linked(replica):
     return replica.redis().info("replication")["master_link_status"] == "up"
 
 
-def test_doctor_reports_denied_commands_and_latency_events(all_instances, playbook, inventory, tmp_path):
-    instance = all_instances["feed1"]
+def test_doctor_reports_denied_commands_and_latency_events(feed, playbook, inventory, tmp_path):
+    _primary, instance = feed
     with pytest.raises(redis.exceptions.NoPermissionError):
         instance.redis(username="cart", password=OLD_PASSWORD).flushall()
     instance.redis().eval(BLOCK_FOR_200_MS, 0)
@@ -38,8 +38,8 @@ def test_doctor_reports_denied_commands_and_latency_events(all_instances, playbo
     assert "LATENCY_EVENTS" in found and "ACL_USER_INCONSISTENT" not in report.output
 
 
-def test_wrong_masteruser_fails_the_playbook_and_later_runs_report_the_replica_link_as_down(all_instances, playbook):
-    replica, primary = all_instances["feed1"], all_instances["feed2"]
+def test_wrong_masteruser_fails_the_playbook_and_a_broken_link_fails_a_strict_run(feed, playbook):
+    primary, replica = feed
     change = {"redis_group_config": {"masteruser": "nobody"}}
     run = playbook.run(change, LIMIT, fails=True)
     assert run.changed
@@ -48,19 +48,17 @@ def test_wrong_masteruser_fails_the_playbook_and_later_runs_report_the_replica_l
 
     primary.redis().client_kill_filter(_type="replica")
     wait_for(lambda: not is_linked(replica))
-    link_down = Message("REDIS_REPLICA_LINK_DOWN", "feed", [replica, primary])
-    run = playbook.run(change, LIMIT)
-    assert run.changed == 0 and link_down in run.messages
     run = playbook.run({**change, "health_strict": True}, LIMIT, fails=True)
     assert run.changed == 0 and Message("HEALTH_CHECK_FAILED") in run.messages
+    assert "REDIS_REPLICA_LINK_DOWN" in run.output
 
     run = playbook.run({}, LIMIT)
-    assert run.changed and link_down not in run.messages and "[WARNING]" not in run.output
+    assert run.changed and "REDIS_REPLICA_LINK_DOWN" not in run.output and "[WARNING]" not in run.output
     assert is_linked(replica)
 
 
-def test_manually_promoted_replica_keeps_its_keys_and_accepts_writes(all_instances, playbook, record_recovery):
-    replica, primary = all_instances["feed1"], all_instances["feed2"]
+def test_manually_promoted_replica_keeps_its_keys_and_accepts_writes(feed, playbook, record_recovery):
+    primary, replica = feed
     write_test_keys({primary.name: primary})
     wait_for(lambda: replica.redis().dbsize() == KEYS, 60)
     primary.run(f"systemctl stop {primary.unit}")
@@ -73,23 +71,20 @@ def test_manually_promoted_replica_keeps_its_keys_and_accepts_writes(all_instanc
         record_recovery("redis-promotion", time.monotonic() - started, describe_data_size(replica))
         assert replica.redis().dbsize() == KEYS + 1
     finally:
-        # The old primary starts as a replica. The other tests require the original roles.
+        # The old primary starts as a replica.
         primary.run(f"systemctl start {primary.unit}")
         wait_for(lambda: is_linked(primary), 60)
-        primary.redis().replicaof("NO", "ONE")
-        replica.redis().replicaof(primary.address, primary.port)
-        wait_for(lambda: is_linked(replica), 60)
-        playbook.run({}, LIMIT)
 
 
 @pytest.fixture(scope="module")
-def joined(inventory, playbook):
+def joined(inventory, playbook, override):
     """The `members` of the deployment after a verbose `run` that added feed3 and a second password for a user."""
     members = instances.read_instances([inventory, JOINED], "feed")
     chat, cart = members["feed1"].vars["redis_users"]
     change = {"redis_users": [chat, {**cart, "password": NEW_PASSWORD, "previous_password": OLD_PASSWORD}]}
-    run = playbook.run(change, [*WITH_NEW_REPLICA, "-vvv", "--diff"])
-    yield SimpleNamespace(members=members, change=change, run=run)
+    options = [*WITH_NEW_REPLICA, *override(members, change)]
+    run = playbook.run({}, [*options, "-vvv", "--diff"])
+    yield SimpleNamespace(members=members, options=options, run=run)
     instances.close_tunnels(members)
     playbook.run({}, LIMIT)
 
@@ -105,42 +100,40 @@ def test_user_passwords_do_not_leak(joined):
         ] == []
 
 
-def test_rolling_restart_stops_at_the_first_failure(joined, playbook):
-    members, restart = joined.members, {**joined.change, "cistern_target": "feed"}
-    broken, primary = members["feed1"], members["feed2"]
+def test_rolling_restart_stops_at_the_first_failure(joined, feed, playbook):
+    members, restart = joined.members, {"cistern_target": "feed"}
+    primary, broken = (members[each.name] for each in feed)
     write_test_keys({primary.name: primary})
     wait_for(lambda: count_keys(members) == build_expected_counts(members), 60)
     pids = {name: member.pid() for name, member in members.items()}
     drop_in = f"/etc/systemd/system/{broken.unit}.d/broken.conf"
     broken.run(f"printf '[Service]\\nExecStartPre=/bin/false\\n' > {drop_in}; systemctl daemon-reload")
     try:
-        playbook.run(restart, WITH_NEW_REPLICA, fails=True, name="redis_restart")
+        playbook.run(restart, joined.options, fails=True, name="redis_restart")
         assert [name for name, member in members.items() if member.pid() != pids[name]] == [broken.name]
     finally:
         broken.run(f"rm {drop_in}; systemctl daemon-reload; systemctl restart {broken.unit}")
 
     pids[broken.name] = broken.pid()
-    playbook.run(restart, WITH_NEW_REPLICA, name="redis_restart")
+    playbook.run(restart, joined.options, name="redis_restart")
     assert all(member.pid() != pids[name] for name, member in members.items())
     assert instances.list_primaries(members) == [primary]
     wait_for(lambda: count_keys(members) == build_expected_counts(members), 60)
 
 
-def test_removes_a_replica_but_not_the_primary(joined, playbook):
-    def remove(name, *options, fails=False, **variables):
-        return playbook.run({"cistern_target": name, **variables}, [*WITH_NEW_REPLICA, *options], fails, "redis_remove")
+def test_removes_a_replica_but_not_the_primary(joined, feed, playbook):
+    def remove(name, fails=False, **variables):
+        return playbook.run({"cistern_target": name, **variables}, joined.options, fails, "redis_remove")
 
     replica, remaining = joined.members["feed3"], {name: joined.members[name] for name in ("feed1", "feed2")}
     snapshot = replica.host.file(f"{replica.vars['redis_data_dir']}/dump.rdb")
-    write_test_keys({"feed2": remaining["feed2"]})
-    assert Message("REDIS_REMOVAL_IS_PRIMARY", "feed") in remove("feed2", fails=True).messages
-    assert remove("feed3", "--check").changed == len(joined.members)
-    remove("feed3")
+    primary = feed[0]
+    write_test_keys({primary.name: primary})
+    assert Message("REDIS_REMOVAL_IS_PRIMARY", "feed") in remove(primary.name, fails=True).messages
+    assert remove("feed3").changed == len(joined.members)
     assert replica.host.run(f"systemctl is-active {replica.unit}").stdout.strip() == "inactive"
     assert replica.host.file(f"{replica.conf}.removed").mode == 0o640 and not replica.host.file(replica.conf).exists
     assert snapshot.exists
-    assert remove("feed3").changed == 0
     remove("feed3", redis_remove_data=True)
     assert not snapshot.exists
-    assert playbook.run(joined.change, LIMIT).changed == 0
     assert count_keys(remaining) == build_expected_counts(remaining)

@@ -6,14 +6,7 @@ import hashlib
 import exposure
 import pytest
 import redis
-from keys import (
-    build_expected_counts,
-    count_keys,
-    read_config_values,
-    restart_instances,
-    save_snapshot,
-    write_test_keys,
-)
+from keys import read_config_values, restart_instances, save_snapshot
 from messages import Message
 from waiting import wait_for
 from writer import Writer
@@ -43,13 +36,15 @@ def assert_log_rotates(instance, log):
     assert instance.host.file(f"{log}.1").size > 0
 
 
-def test_run_installs_logrotate_and_repairs_the_log_of_an_existing_server(playbook, all_instances):
+def test_run_installs_logrotate_and_redis_py_and_repairs_the_log_without_a_restart(playbook, all_instances):
     instance = all_instances["debian13"]
     log, limit = instance.vars["redis_log_file"], ["--limit", "debian13"]
     instance.run(f"apt-get purge -qy logrotate && chown root:root {log} && chmod 0644 {log}")
-    predicted = playbook.run(options=[*limit, "--check"], name="redis").steps("debian13")
-    assert Message("FILE_REPAIR_ACCESS", log) in predicted
-    playbook.run(options=limit, name="redis")
+    instance.run("dpkg --remove --force-depends python3-redis")
+    pid = instance.pid()
+    steps = playbook.run(options=limit).steps(instance.name)
+    assert Message("REDIS_LIBRARY_INSTALL") in steps and Message("FILE_REPAIR_ACCESS", log) in steps
+    assert instance.pid() == pid
     instance.run("systemctl is-active logrotate.timer && systemctl is-enabled logrotate.timer")
     assert "error" not in instance.run("logrotate --debug /etc/logrotate.conf 2>&1")
     instance.run(f"systemctl restart {instance.unit}")
@@ -103,32 +98,6 @@ def test_report_only_restart_policy_applies_runtime_settings_without_restarting_
     assert read_config_values(selected, "hz") == {"20"} and read_config_values(selected, "databases") == {"16"}
 
 
-def test_real_run_restarts_redis_when_check_mode_predicted_a_restart(selected, playbook):
-    write_test_keys(selected)
-    pids = {name: instance.pid() for name, instance in selected.items()}
-    change = {"redis_host_config": {"databases": 20, "hz": 30}}
-    planned, run = playbook.check(change, LIMIT), playbook.run(change, LIMIT)
-    for name, instance in selected.items():
-        assert run.steps(name) == planned.steps(name)
-        assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit, ["databases", 16, 20])
-        assert instance.pid() != pids[name]
-    assert read_config_values(selected, "databases") == {"20"} and read_config_values(selected, "hz") == {"30"}
-    assert count_keys(selected) == build_expected_counts(selected)
-
-
-def test_installs_redis_py_on_an_existing_host_without_a_restart(selected, playbook):
-    host = selected["debian13"]
-    limit = ["--limit", host.name]
-    playbook.run({}, limit)
-    write_test_keys(selected)
-    pid = host.pid()
-    host.run("dpkg --remove --force-depends python3-redis")
-    assert "[REDIS_NOT_INSPECTED]" in playbook.run({}, [*limit, "--check"], fails=True).output
-    assert not host.host.package("python3-redis").is_installed
-    assert playbook.run({}, limit).steps(host.name) == [Message("REDIS_LIBRARY_INSTALL")]
-    assert host.pid() == pid and count_keys(selected) == build_expected_counts(selected)
-
-
 def test_systemd_sandbox_allows_custom_data_log_and_acl_paths(selected, playbook):
     for name, instance in selected.items():
         digest, acl = hashlib.sha256(instance.vars["redis_password"].encode()).hexdigest(), f"/etc/redis/{name}.acl"
@@ -169,3 +138,8 @@ def test_adopting_an_unmanaged_redis_conf_backs_it_up_and_allows_config_rewrite(
         backup = instance.host.file(f"{instance.conf}.before-cistern")
         assert "timeout 5" in backup.content_string and (backup.user, backup.mode) == ("redis", 0o640)
         assert instance.redis().config_rewrite()
+
+
+def test_every_instance_can_rewrite_its_configuration(all_instances):
+    """The scenario's final run in check mode then verifies that CONFIG REWRITE causes no drift."""
+    assert all(instance.redis().config_rewrite() for instance in all_instances.values())

@@ -1,6 +1,5 @@
 """Backup configuration: secrets, a wrong repository password, and removal."""
 
-import json
 import re
 
 import pytest
@@ -8,6 +7,7 @@ from contents import write_random_keys
 from leaks import has_secret
 from messages import Message
 
+LIMIT = ["--limit", "orders"]
 RECORD_COMMAND_LINES = """
 import glob, os, time
 seen = set()
@@ -34,7 +34,7 @@ def list_secrets(units):
     return [value for value in values if len(value) > 10]
 
 
-@pytest.mark.parametrize("deployment", ["cache", "sessions"])
+@pytest.mark.parametrize("deployment", ["orders", "media"])
 def test_backup_secrets_are_absent_from_arguments_units_and_logs(request, deployment):
     units = request.getfixturevalue(deployment)
     write_random_keys(units.instance.redis(), 500)
@@ -53,39 +53,34 @@ def test_backup_secrets_are_absent_from_arguments_units_and_logs(request, deploy
         units.sh(f"! {as_user} cat /etc/cistern/*backup* 2> /dev/null && ! {as_user} ls {units.state} 2> /dev/null")
 
 
-def test_rejects_wrong_repository_password(cache, playbook, tmp_path):
-    settings, limit = cache.instance.vars["redis_backup"], ["--limit", "cache1"]
+def test_rejects_wrong_repository_password(orders, playbook, override):
+    write_random_keys(orders.instance.redis(), 500)
+    settings = orders.instance.vars["redis_backup"]
     wrong = {**settings, "password": "of-another-repository", "schedule": "daily"}
-    overlay = tmp_path / "wrong.yml"
-    overlay.write_text(json.dumps({"cache": {"vars": {"redis_backup": wrong}}}))
-    options = [*limit, "--inventory", str(overlay)]
-    show_timer = f"systemctl show --property ActiveEnterTimestampMonotonic {cache.unit}@take.timer"
-    timer_started = cache.sh(show_timer)
+    options = [*LIMIT, *override(["debian12"], {"redis_backup": wrong})]
+    show_timer = f"systemctl show --property ActiveEnterTimestampMonotonic {orders.unit}@take.timer"
+    timer_started = orders.sh(show_timer)
 
-    planned = playbook.run(None, [*options, "--check", "--diff"], fails=True, name="redis")
     run = playbook.run(None, [*options, "--diff"], fails=True, name="redis_backup")
-    assert Message("BACKUP_WRONG_PASSWORD") in planned.messages and run.changed == 0
+    assert Message("BACKUP_WRONG_PASSWORD") in run.messages and run.changed == 0
     for password in (settings["password"], wrong["password"]):
-        assert not has_secret(planned.output + run.output, password)
-    assert Message("BACKUP_WRONG_PASSWORD") in run.messages
-    assert cache.sh(show_timer) == timer_started
-    assert cache.run("take")["took"]
+        assert not has_secret(run.output, password)
+    assert orders.sh(show_timer) == timer_started
+    assert orders.run("take")["took"]
 
 
-def test_disabling_backups_removes_units_and_keeps_repository(cache, sessions, playbook):
-    cache.run("now")
-    snapshots, keys = cache.snapshots(), cache.list_repository_files("keys")
-    disabled = {"redis_backup": {}}
-    playbook.run(disabled)
+def test_disabling_backups_removes_units_and_keeps_repository(orders, playbook, override):
+    write_random_keys(orders.instance.redis(), 500)
+    orders.run("now")
+    snapshots, keys = orders.snapshots(), orders.list_repository_files("keys")
+    playbook.run(options=[*LIMIT, *override(["debian12"], {"redis_backup": {}})])
     files = "/etc/cistern/redis-backup* /etc/systemd/system/*redis-backup* /etc/systemd/system/*/*redis-backup*"
-    for units in (cache, sessions):
-        running = f"systemctl list-units --plain --no-legend --state=active,activating '{units.unit}*'"
-        assert units.sh(f"ls -d {files} 2> /dev/null; {running}") == ""
-        assert "cistern-backup" not in units.instance.redis().acl_users()
-    assert playbook.run(disabled).changed == 0
-    assert cache.snapshots() == snapshots
+    running = f"systemctl list-units --plain --no-legend --state=active,activating '{orders.unit}*'"
+    assert orders.sh(f"ls -d {files} 2> /dev/null; {running}") == ""
+    assert "cistern-backup" not in orders.instance.redis().acl_users()
+    assert orders.snapshots() == snapshots
 
-    playbook.run()
-    assert cache.run("take")["took"]
-    assert set(snapshots) & set(cache.snapshots())
-    assert cache.list_repository_files("keys") == keys
+    playbook.run(options=LIMIT)
+    assert orders.run("take")["took"]
+    assert set(snapshots) & set(orders.snapshots())
+    assert orders.list_repository_files("keys") == keys

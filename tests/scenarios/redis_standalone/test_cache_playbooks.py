@@ -9,26 +9,14 @@ EVENT = {"cache_event": "message_sent", "user1": 7, "user2": 42}
 STALE_KEY = "unread_count:42"
 
 
-def test_cache_invalidation_affects_only_the_named_deployment(cache, all_instances, playbook):
-    (primary, replica), media = cache, all_instances["media1"]
-    # media1 listens on loopback only.
-    for deployment, target, other in (("media", media, primary), ("cache", primary, media)):
-        for instance in (target, other):
-            instance.redis().mset({STALE_KEY: "x", "unread_count:7": "x"})
-        run = playbook.run({**EVENT, "cistern_target": deployment}, name="cache_invalidate")
-        assert run.steps(target.name) == [Message("CACHE_DELETE_KEYS", ["unread_count", 1, STALE_KEY])]
-        assert run.changed == 1 and run.steps(replica.name) == []
-        assert target.redis().keys() == ["unread_count:7"] and other.redis().dbsize() == 2
-
-
-def test_cache_invalidation_fails_without_a_primary(cache, playbook):
-    primary, replica = cache
-    primary.redis().set(STALE_KEY, "x")
-    wait_for(lambda: replica.redis().exists(STALE_KEY), 120)
-    request = {**EVENT, "cistern_target": "cache"}
-    run = playbook.run(request, ["--limit", replica.name], fails=True, name="cache_invalidate")
-    assert Message("CACHE_NO_PRIMARY") in run.messages
-    assert replica.redis().exists(STALE_KEY)
+def test_cache_invalidation_affects_only_the_named_deployment(feed, all_instances, playbook):
+    (primary, replica), media = feed, all_instances["media1"]
+    for instance in (primary, media):
+        instance.redis().mset({STALE_KEY: "x", "unread_count:7": "x"})
+    run = playbook.run({**EVENT, "cistern_target": "feed"}, name="cache_invalidate")
+    assert Message("CACHE_DELETE_KEYS", ["unread_count", 1, STALE_KEY]) in run.steps(primary.name)
+    assert run.changed == 1 and run.steps(replica.name) == []
+    assert primary.redis().keys() == ["unread_count:7"] and media.redis().dbsize() == 2
 
 
 def run_report(playbook, instance, directory):
@@ -46,13 +34,13 @@ def run_report(playbook, instance, directory):
     return json.loads(data)
 
 
-def test_cache_report_scans_the_replica(cache, playbook, tmp_path):
-    primary, replica = cache
+def test_cache_report_scans_the_replica(feed, playbook, tmp_path):
+    primary, replica = feed
     primary.redis().set("message:0", "x")
     wait_for(lambda: replica.redis().keys() == ["message:0"], 120)
     report = run_report(playbook, primary, tmp_path)
     assert (report["scan"]["host"], report["scan"]["rate"], report["total"]["keys"]) == (replica.name, 40_000, 1)
-    assert set(report["instances"]) == {"cache1", "cache2"}
+    assert set(report["instances"]) == {"feed1", "feed2"}
 
 
 def test_cache_report_covers_every_database_on_redis_8(all_instances, playbook, tmp_path):

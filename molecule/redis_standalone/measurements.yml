@@ -1,4 +1,4 @@
-# Three deployments. Two have key families: a primary and a replica on Redis 7.0, and one server on Redis 8.0. db1 has the source data.
+# The hosts of tests/drill/warming.py and bench/cache_report.py: a primary and a replica on Redis 7.0, and one server on Redis 8.0.
 all:
   vars:
     lab_network: cache
@@ -27,18 +27,3 @@ all:
             cache_families: *families
           hosts:
             media1: {ansible_host: 10.213.10.13, lab_suite: trixie}
-        # Not a cache, but shares its machine with one.
-        sessions:
-          vars:
-            redis_deployment: sessions
-            redis_instance: sessions
-            redis_port: 6380
-            # The run must create these directories under a restrictive umask.
-            redis_data_dir: /srv/data/redis/sessions
-            redis_log_file: /srv/log/redis/sessions.log
-          hosts:
-            sessions1: {ansible_host: 10.213.10.11}
-    # A plain PostgreSQL server on the machine of cache2.
-    database:
-      hosts:
-        db1: {ansible_host: 10.213.10.12}

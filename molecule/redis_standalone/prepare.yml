@@ -1,7 +1,7 @@
 - name: Wait for the new hosts
   ansible.builtin.import_playbook: ../shared/prepare.yml
 
-- name: Set up the backup storage
+- name: Set up the backup storage and the source database for cache warming
   # The linter's inventory does not have this group.
   hosts: "{{ 'store' if 'store' in groups else 'all:!all' }}"
   become: true
@@ -34,9 +34,9 @@
         state: reloaded
 
     # moto implements the S3 API in memory and accepts any credentials.
-    - name: Install the S3 server
+    - name: Install the S3 server and PostgreSQL
       ansible.builtin.apt:
-        name: [python3-moto, python3-flask, python3-flask-cors]
+        name: [python3-moto, python3-flask, python3-flask-cors, postgresql]
         install_recommends: false
         update_cache: true
         cache_valid_time: 3600
@@ -65,3 +65,7 @@
       until: __bucket.status == 200
       retries: 30
       delay: 1
+
+- name: Set a restrictive umask on one machine
+  ansible.builtin.import_playbook: ../shared/harden.yml
+  vars: {hardened: debian12}
