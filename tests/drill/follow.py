@@ -22,7 +22,7 @@ import report
 from conftest import Playbook
 from large import write_batch
 
-INVENTORY = str(instances.ROOT / "molecule/redis_follow/inventory.yml")
+INVENTORY = str(instances.ROOT / "molecule/redis_recovery/migration.yml")
 LOG = instances.ROOT / "lab/.state/drill-follow.log"
 DATA_BYTES = 1 << 30
 MAX_GAP_SECONDS = 3

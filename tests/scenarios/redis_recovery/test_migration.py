@@ -1,6 +1,8 @@
-"""A live migration from a hand-built server whose certificate is from another CA."""
+"""A live migration from a hand-built server whose certificate is from another CA. This file must run last."""
 
 import shlex
+import subprocess
+import sys
 from pathlib import Path
 
 import external_primary
@@ -30,7 +32,17 @@ def enable_tls(machine, client, directory):
     client.config_set("tls-port", 6380)
 
 
-def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventory, all_instances, tmp_path):
+@pytest.fixture
+def migration(playbook):
+    """Replace the scenario's machines with the new ones of migration.yml, and return a playbook runner for them."""
+    inventory = str(Path(playbook.inventory).with_name("migration.yml"))
+    subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", inventory], check=True)
+    return type(playbook)(inventory)
+
+
+def test_follows_across_a_reboot_and_is_promoted_without_loss(migration, tmp_path):
+    inventory = migration.inventory
+    cache = instances.read_instances(inventory)
     machine = instances.read_instances(inventory, "external")["old"]
     password = machine.vars["redis_password"]
     old = external_primary.install(machine, password)
@@ -42,18 +54,17 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
         "redis_ca_dir": str(tmp_path / "ca"),
         "redis_external_primary": {"host": machine.address, "port": 6380, "password": password, "ca_certificate": ca},
     }
-    for each in all_instances.values():
+    for each in cache.values():
         each.vars.update(variables)
-    first = all_instances["cache1"]
-    options = ["--diff", "-v", "--inventory", str(Path(inventory).with_name("monitoring.yml"))]
+    first = cache["cache1"]
+    options = ["--diff", "-v", "--inventory", str(Path(inventory).with_name("monitored.yml"))]
     prometheus = monitoring.Machine(
         "cache3", read_host_vars(inventory, "redis", "monitoring", ("monitoring_",))["cache3"]
     )
     prometheus.groups["monitoring"] = ["cache3"]
 
     def run(name, **more):
-        result = playbook.run(variables | more, options, name=name)
-        (tmp_path / f"{name}-{result.changed}.log").write_text(result.output)
+        result = migration.run(variables | more, options, name=name)
         assert not has_secret(result.output, password)
         return result
 
@@ -61,9 +72,9 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
         login = first.vars["redis_password"]
         return external_primary.connect(first.address, login, port=first.port, **first.encrypted(), **options)
 
-    assert "REDIS_NOT_INSPECTED" in playbook.check(variables, name="redis").output
+    assert "REDIS_NOT_INSPECTED" in migration.check(variables, name="redis").output
     assert f"{machine.address}:6380, lag" in run("redis", health_strict=True).output
-    assert all(each.direct().exists("before") for each in all_instances.values())
+    assert all(each.direct().exists("before") for each in cache.values())
 
     # The follower trusts the foreign CA for servers only. The reboot undoes this setting.
     connect().config_set("tls-auth-clients", "optional")
@@ -72,7 +83,7 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
 
     faults.reboot_host(first)
     old.set("rebooted", 1)
-    wait_for(lambda: all(each.direct().exists("rebooted") for each in all_instances.values()), 120)
+    wait_for(lambda: all(each.direct().exists("rebooted") for each in cache.values()), 120)
     assert not run("redis", health_strict=True).changed
     assert "REDIS_SOURCE_FOLLOWED" in run("doctor").output
 
@@ -84,7 +95,7 @@ def test_follows_across_a_reboot_and_is_promoted_without_loss(playbook, inventor
         run("redis_promote", cistern_target="cache")
         writer.wait_for_writes("new")
     assert writer.count_lost() == 0
-    wait_for(lambda: all(is_healthy(each.sentinel(seconds=10), "cache") for each in all_instances.values()), 60)
+    wait_for(lambda: all(is_healthy(each.sentinel(seconds=10), "cache") for each in cache.values()), 60)
     assert not run("redis", health_strict=True).changed
     wait_for(lambda: prometheus.query(f"deployment:redis_primaries:count == 1 unless {FOLLOWER_REPLICAS}"), 120)
     assert not has_secret(first.run(f"cat {first.conf} /var/log/redis/*.log; journalctl"), password)

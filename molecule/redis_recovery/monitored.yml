@@ -1,4 +1,4 @@
-# Adds Prometheus, which the drill does not use.
+# Adds Prometheus to migration.yml. The drill does not use it.
 all:
   vars:
     cistern_monitoring: true

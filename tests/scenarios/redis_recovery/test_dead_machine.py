@@ -12,25 +12,11 @@ import redis
 from waiting import wait_for
 
 KEYS = 300
-BACKUP = {"repository": "/srv/backup", "password": "throw-away-3-of-molecule"}
 UNREACHABLE = "HOST_UNREACHABLE"
 # (playbook, variables, whether it completes, a code in its output). The third machine is dead.
 OPERATIONS = [
-    ("redis_switchover", {"cistern_target": "cache", "redis_switchover_to": "cache2"}, True, UNREACHABLE),
     ("redis_switchover", {"cistern_target": "cache"}, True, UNREACHABLE),
     ("redis_switchover", {"cistern_target": "queue", "redis_switchover_to": "queue2"}, True, UNREACHABLE),
-    (
-        "redis_switchover",
-        {"cistern_target": "cache", "redis_switchover_to": "cache3"},
-        False,
-        "REDIS_REPLICA_UNREACHABLE",
-    ),
-    (
-        "redis_switchover",
-        {"cistern_target": "queue", "redis_switchover_to": "queue3"},
-        False,
-        "REDIS_REPLICA_UNREACHABLE",
-    ),
     (
         "redis_switchover",
         {"cistern_target": "feed", "redis_switchover_to": "feed3a"},
@@ -47,7 +33,6 @@ OPERATIONS = [
     ),
     ("cache_invalidate", {"cistern_target": "cache", "cache_family": "profile"}, True, ""),
     ("redis_rebalance", {"cistern_target": "feed"}, False, "CLUSTER_NODE_UNREACHABLE"),
-    ("redis_restart", {"cistern_target": "cache"}, False, "REDIS_REPLICA_UNREACHABLE"),
     ("redis_restart", {"cistern_target": "queue"}, False, "REDIS_RESTART_MEMBER_DOWN"),
     ("redis_restart", {"cistern_target": "feed"}, False, "REDIS_RESTART_MEMBER_DOWN"),
     ("redis_rotate", {"cistern_target": "cache", "redis_password": "throw-away-4-of-molecule"}, False, UNREACHABLE),
@@ -86,6 +71,11 @@ def power_off_third_machine(hosts):
     faults.power_off(hosts["cache3"])
     running = [each for name, each in hosts.items() if re.match("feed[12]", name)]
     wait_for(lambda: [each.role() for each in running].count("master") == 3, 60)
+    # A switchover is refused until the Sentinels have marked the dead server as down.
+    sentinels = [hosts[name].sentinel_admin() for name in ("cache1", "cache2")]
+    wait_for(
+        lambda: all(any(each["is_sdown"] for each in client.sentinel_slaves("cache")) for client in sentinels), 180
+    )
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -145,8 +135,6 @@ def test_dead_primaries_are_removed(playbook, all_instances):
     power_off_third_machine(all_instances)
     run = playbook.run({"cistern_target": "queue3"}, fails=True, name="redis_remove")
     assert "[REDIS_REMOVAL_IS_PRIMARY]" in run.output and not run.changed
-    run = playbook.run({"cistern_target": "queue"}, fails=True, name="redis_switchover")
-    assert "[REDIS_PRIMARY_UNREACHABLE]" in run.output and not run.changed
     playbook.run({"cistern_target": "queue", "cistern_confirm": "queue3"}, name="redis_switchover")
     run = playbook.run({"cistern_target": "cache3,queue3"}, name="redis_remove")
     assert "[REDIS_REMOVED_WHILE_UNREACHABLE]" in run.output

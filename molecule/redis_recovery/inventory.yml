@@ -1,7 +1,7 @@
 # Three machines with a deployment in each mode that has several members. The tests destroy the third machine.
 all:
   vars:
-    lab_network: replace-redis
+    lab_network: recovery
     lab_subnet: 10.213.44.0/24
     lab_suite: bookworm
     redis_password: throw-away-1-of-molecule

@@ -1,7 +1,7 @@
 # inventory.yml after the fourth machine has replaced the third.
 all:
   vars:
-    lab_network: replace-redis
+    lab_network: recovery
     lab_subnet: 10.213.44.0/24
     lab_suite: bookworm
     redis_password: throw-away-1-of-molecule
