@@ -350,7 +350,7 @@ UNTESTED = {
         "redis_address", "redis_sentinel_announce_port", "redis_proxy_bind", "citus_address", "citus_bind",
         "etcd_address", "firewall_source_addresses", "monitoring_address",
     ),
-    "needs other package repositories; see the scenarios redis_repository and citus": (
+    "needs other package repositories; see the scenarios redis_packages and citus": (
         "redis_package_source", "redis_apt_repository", "postgresql_package_source", "postgresql_apt_repository",
         "citus_package", "citus_apt_repository",
     ),

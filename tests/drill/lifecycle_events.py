@@ -32,11 +32,11 @@ class TemporaryInventories(SentinelDeployment):
 
 
 class HandBuilt(TemporaryInventories):
-    """The deployment that the scenario `lifecycle` builds without the collection."""
+    """The deployment that the scenario `redis_packages` builds without the collection."""
 
     def provision(self):
         inventory = self.playbook.inventory
-        play = plays.Play([str(Path(inventory).with_name("prepare.yml")), "--inventory", inventory])
+        play = plays.Play([str(Path(inventory).with_name("build_by_hand.yml")), "--inventory", inventory])
         output = play.communicate(600)[0]
         assert play.returncode == 0, output
         # The scenario's inventory has this setting, which is in no file.

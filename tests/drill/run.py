@@ -62,7 +62,9 @@ DRILLS = {
     "security-cluster": Drill(
         security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, result_class=report.TransitionResult
     ),
-    "lifecycle": Drill(lifecycle_events.HandBuilt, "lifecycle", lifecycle_events.LIFECYCLE),
+    "lifecycle": Drill(
+        lifecycle_events.HandBuilt, "redis_packages", lifecycle_events.LIFECYCLE, inventory="hand_built.yml"
+    ),
     "migration": Drill(lifecycle_events.Migrating, "valkey", lifecycle_events.MIGRATION, inventory="migration.yml"),
 }
 

@@ -24,7 +24,7 @@ def pytest_collection_modifyitems(config, items):
 
 @pytest.fixture(autouse=True)
 def without_systemd(monkeypatch):
-    """Start temporary servers as child processes of the current user. The scenario redis_vendor tests their sandbox."""
+    """Start temporary servers as child processes of this user. The scenario redis_packages tests their sandbox."""
     monkeypatch.setattr(sandbox, "USES_SYSTEMD", False)
     monkeypatch.setattr(flavors, "USER", USER)
 

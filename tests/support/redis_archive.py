@@ -43,7 +43,6 @@ logfile /var/log/redis/redis-sentinel.log
 dir /var/lib/redis
 sentinel monitor mymaster 127.0.0.1 6379 2
 """
-LOGROTATE = "/var/log/redis/PROGRAM*.log {\nweekly\nrotate 12\ncompress\nmissingok\nnotifempty\n}\n"
 UNIT = """\
 [Unit]
 After=network.target

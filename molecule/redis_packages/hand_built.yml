@@ -1,7 +1,7 @@
-# The deployment that prepare.yml builds by hand. The tests verify that it is equivalent to the inventory that redis_adopt.yml generates.
+# The deployment that build_by_hand.yml builds, as redis_adopt.yml describes it. The drill `lifecycle` uses these hosts too.
 all:
   vars:
-    lab_network: lifecycle
+    lab_network: packages
     lab_subnet: 10.213.41.0/24
     lab_suite: bookworm
     redis_password: throw-away#1-of-molecule

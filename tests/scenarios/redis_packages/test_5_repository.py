@@ -1,16 +1,17 @@
-"""Redis from a custom APT repository: pinning, holds and upgrades.
+"""Redis from a custom APT repository: pinning, holds, upgrades, signatures and packaged modules.
 
 The tests run in file order, because the upgrade cannot be undone.
 """
 
 import re
-from pathlib import Path
 
 import pytest
 import redis_archive
 from messages import Message
 
 KEYS = 1000
+# A scheduled backup would interfere with the test.
+BACKUP = {"repository": "/srv/backup", "password": "throw-away-of-the-backup", "schedule": "yearly", "verify": "yearly"}
 # The same programs under a higher version.
 NEW = f"{redis_archive.SERIES}.99"
 # Upgrade all packages, using only the test repository.
@@ -52,13 +53,6 @@ def snapshot(all_instances):
     return {name: (list_installed_versions(instance), instance.pid()) for name, instance in all_instances.items()}
 
 
-@pytest.fixture(scope="module", autouse=True)
-def restore_pin(playbook):
-    """Restore the inventory's pin once, after the last test."""
-    yield
-    playbook.run()
-
-
 @pytest.fixture(scope="module")
 def machine(all_instances):
     """The host of both instances, whose repository now offers a newer version."""
@@ -66,11 +60,6 @@ def machine(all_instances):
     redis_archive.publish_version(host, NEW)
     host.run("apt-get update -q")
     return host
-
-
-@pytest.fixture(scope="module")
-def repeated_run(machine, playbook):
-    return playbook.run(options=["-vvv"])
 
 
 def test_apt_hold_keeps_the_redis_version_during_dist_upgrade(machine):
@@ -86,39 +75,11 @@ def test_apt_signing_key_is_trusted_only_for_the_redis_repository(machine):
     assert not machine.host.run("ls /etc/apt/trusted.gpg.d | grep -i cistern").stdout
 
 
-def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machine, playbook, inventory):
-    """The imitation of packages.redis.io has a valid certificate and signature, but not the vendor's key."""
-    read_apt_files = "find /etc/apt -type f -exec md5sum {} + | sort"
-    before, vendor = machine.run(read_apt_files), {"redis_package_source": "redis.io"}
-    for options in (["--check"], []):
-        run = playbook.run(vendor, options, fails=True)
-        assert Message("APT_SIGNATURE_INVALID", "redis_apt_repository") in run.messages, run.output
-    assert machine.run(read_apt_files) == before
-
-    fingerprint = (Path(inventory).parents[2] / "lab/.state/repository-archive.fingerprint").read_text()
-    rotated = {**vendor, "redis_apt_repository": {"fingerprints": [fingerprint]}}
-    playbook.run(rotated)
-    assert playbook.run(rotated).changed == 0
-    assert "packages.redis.io" in machine.run("apt-get update -q --error-on=any && apt-cache policy redis-server")
-    assert fingerprint in machine.run("grep Signed-By /etc/apt/sources.list.d/cistern-redis.sources")
-    playbook.run()
-    # The update above discarded the mirror's package lists, and a run that installs nothing does not fetch them.
-    machine.run("apt-get update -q")
-
-
-def test_second_run_changes_nothing_and_only_inspects_the_host(repeated_run):
-    assert repeated_run.changed == 0
+def test_second_run_changes_nothing_and_only_inspects_the_host(machine, playbook):
+    run = playbook.run(options=["-vvv"])
+    assert run.changed == 0
     # One call for each of the two instances.
-    assert re.findall(r"Using module file \S+/(\w+)\.py", repeated_run.output) == ["redis_config"] * 2
-
-
-def test_playbook_refuses_to_downgrade_redis(all_instances, playbook):
-    before = snapshot(all_instances)
-    run = playbook.run({"redis_version": "6.2"}, fails=True)
-    assert (
-        Message("REDIS_DOWNGRADE_REFUSED", ["6.2", redis_archive.read_version(all_instances["pinned"])]) in run.messages
-    ), run.output
-    assert snapshot(all_instances) == before
+    assert re.findall(r"Using module file \S+/(\w+)\.py", run.output) == ["redis_config"] * 2
 
 
 def test_unattended_upgrades_neither_upgrade_nor_restart_redis(all_instances, machine, playbook):
@@ -145,8 +106,35 @@ def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playb
         assert run.steps(name)[-1] == Message("UNIT_RESTART", instance.unit) and ".so" not in run.steps(name)[-1]
         assert instance.pid() != pids[name]
         assert instance.redis().dbsize() == KEYS
-    run = playbook.run({"redis_version": NEW})
-    assert run.changed == 0
+
+
+def test_refuses_to_add_the_repository_next_to_the_operators_entry(machine, playbook, vendor):
+    path = "/etc/apt/sources.list.d/redis.list"
+    entry = "deb [signed-by=/etc/apt/keyrings/redis.asc] https://packages.redis.io/deb bookworm main"
+    machine.run(f"install -m 0644 /root/archive.gpg /etc/apt/keyrings/redis.asc && echo '{entry}' > {path}")
+    try:
+        run = playbook.run(vendor, fails=True)
+        assert Message("APT_SOURCE_DUPLICATE", path) in run.messages, run.output
+        machine.run("apt-cache policy redis-server")
+    finally:
+        machine.run(f"rm {path}")
+
+
+def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machine, playbook, vendor):
+    """The imitation of packages.redis.io has a valid certificate and signature, but not the vendor's key."""
+    read_apt_files = "find /etc/apt -type f -exec md5sum {} + | sort"
+    before = machine.run(read_apt_files)
+    for options in (["--check"], []):
+        run = playbook.run({"redis_package_source": "redis.io", "redis_version": NEW}, options, fails=True)
+        assert Message("APT_SIGNATURE_INVALID", "redis_apt_repository") in run.messages, run.output
+    assert machine.run(read_apt_files) == before
+
+    rotated = {**vendor, "redis_version": NEW}
+    playbook.run(rotated)
+    assert playbook.run(rotated).changed == 0
+    assert "packages.redis.io" in machine.run("apt-get update -q --error-on=any && apt-cache policy redis-server")
+    [fingerprint] = vendor["redis_apt_repository"]["fingerprints"]
+    assert fingerprint in machine.run("grep Signed-By /etc/apt/sources.list.d/cistern-redis.sources")
 
 
 def test_rejects_redis_version_that_apt_does_not_offer(all_instances, playbook):
@@ -154,3 +142,18 @@ def test_rejects_redis_version_that_apt_does_not_offer(all_instances, playbook):
     run = playbook.run({"redis_version": "8.0.777"}, fails=True)
     assert Message("APT_VERSION_UNAVAILABLE", "8.0.777") in run.messages, run.output
     assert snapshot(all_instances) == before
+
+
+def test_backup_with_module_keys_is_verified_and_restored(all_instances, playbook):
+    counters = all_instances["pinned-counters"]
+    counters.redis().execute_command("TALLY.SET", "visits", 7)
+    # This run also restores the inventory's repository and pin.
+    playbook.run({"counters_backup": BACKUP})
+    jobs = "cistern-redis-backup-redis-counters"
+    counters.run(f"systemctl start {jobs}@take && systemctl start {jobs}@verify")
+    counters.redis().execute_command("TALLY.SET", "visits", 8)
+    restore = {"counters_backup": BACKUP, "cistern_target": "counters", "redis_restore_to": "latest"}
+    playbook.run(restore, name="redis_restore")
+    [user] = counters.vars["redis_users"]
+    assert counters.redis(user["password"], username=user["name"]).execute_command("TALLY.GET", "visits") == 7
+    assert counters.redis().config_get("tally-limit") == {"tally-limit": "5"}

@@ -8,6 +8,6 @@
           - "{{ ansible_playbook_python }}"
           - tests/support/redis_archive.py
           - "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/inventory.yml"
-          - "{{ groups.all | sort | first }}"
+          - pinned
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       changed_when: true

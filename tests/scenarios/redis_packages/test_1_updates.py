@@ -33,37 +33,25 @@ def diagnose(playbook, inventory, tmp_path):
     return run
 
 
-@pytest.fixture
-def servers(all_instances):
-    """The instances on the first machine."""
-    address = next(iter(all_instances.values())).address
-    return [each for each in all_instances.values() if each.address == address]
-
-
-def test_remedy_installs_a_pending_update_and_restarts_the_servers(diagnose, servers):
-    packages = servers[0].run(QUERY)
-    pids = [each.pid() for each in servers]
-    for each in servers:
+def test_remedies_install_a_pending_update_and_restart_the_servers(diagnose, all_instances):
+    first = all_instances["pinned"]
+    packages = first.run(QUERY)
+    pids = {name: each.pid() for name, each in all_instances.items()}
+    for each in all_instances.values():
         each.redis().set("before-update", 1)
-    servers[0].run(BACKDATE)
+    first.run(BACKDATE)
     [update] = diagnose()
     assert update["id"] in UPDATES
-    run_on_controller(update["fix"])
-    assert diagnose() == []
-    assert servers[0].run(QUERY) == packages
-    for each, pid in zip(servers, pids):
-        assert each.pid() != pid and each.redis().delete("before-update") == 1
-
-
-def test_remedy_restarts_servers_whose_binary_an_update_replaced(diagnose, servers):
-    servers[0].run(BACKDATE)
-    [update] = diagnose()
-    installation, _separator, _restart = update["fix"].rpartition(" && ")
+    installation, _separator, restart = update["fix"].rpartition(" && ")
     run_on_controller(installation)
-    findings = diagnose()
-    assert {(each["id"], each["host"]) for each in findings} == {
-        ("REDIS_RESTART_PENDING", each.name) for each in servers
-    }
-    for finding in findings:
-        run_on_controller(finding["fix"])
+    assert first.run(QUERY) == packages
+
+    fixes = {(each["id"], each["host"]): each["fix"] for each in diagnose()}
+    assert set(fixes) == {("REDIS_RESTART_PENDING", name) for name in all_instances}
+    run_on_controller(fixes["REDIS_RESTART_PENDING", first.name])
+    assert first.pid() != pids[first.name]
+    # The rest of the update's remedy must restart the other deployment.
+    run_on_controller(restart)
     assert diagnose() == []
+    for name, each in all_instances.items():
+        assert each.pid() != pids[name] and each.redis().delete("before-update") == 1

@@ -13,16 +13,9 @@ PLAYBOOK = "redis_upgrade"
 
 
 @pytest.fixture(scope="module")
-def cache(inventory):
-    found = instances.read_instances(inventory, "cache")
-    yield found
-    instances.close_tunnels(found)
-
-
-@pytest.fixture(scope="module")
-def upgrade(cache):
+def upgrade(vendor):
     """The extra variables of the upgrade."""
-    return {**redis_archive.publish(cache["life1"], cache.values()), "cistern_target": "cache"}
+    return {**vendor, "redis_version": redis_archive.SERIES, "cistern_target": "cache"}
 
 
 def read_servers(cache):
@@ -37,14 +30,14 @@ def snapshot(cache):
     return read_servers(cache), [each.run(command) for each in cache.values()]
 
 
-def test_check_mode_reports_the_upgrade_and_changes_nothing(cache, upgrade, playbook):
+def test_check_mode_reports_the_upgrade_and_changes_nothing(cache, upgrade, cache_playbook):
     before = snapshot(cache)
-    run = playbook.check(upgrade, name=PLAYBOOK)
+    run = cache_playbook.check(upgrade, name=PLAYBOOK)
     assert run.changed and Message("REDIS_UPGRADE_PENDING", "cache", ["8.0", "7.0"]) in run.messages, run.output
     assert snapshot(cache) == before
 
 
-def test_upgrade_under_load_loses_no_acknowledged_write(cache, upgrade, playbook):
+def test_upgrade_under_load_loses_no_acknowledged_write(cache, upgrade, cache_playbook):
     assert all(version.startswith("7.0.") for version, _run_id in read_servers(cache))
     [primary] = instances.list_primaries(cache)
     load = Load(
@@ -58,7 +51,7 @@ def test_upgrade_under_load_loses_no_acknowledged_write(cache, upgrade, playbook
     )
     with load:
         load.wait_steady()
-        run = playbook.run(upgrade, name=PLAYBOOK)
+        run = cache_playbook.run(upgrade, name=PLAYBOOK)
         load.wait_steady()
     assert load.verify() == [], load.result().summary()
     load.forget()
@@ -74,16 +67,15 @@ def test_upgrade_loads_the_packaged_modules(cache):
     client.execute_command("TALLY.SET", "visits", 7)
     assert client.wait(2, 30000) == 2
     assert [each.direct(seconds=10).execute_command("TALLY.GET", "visits") for each in cache.values()] == [7] * 3
-    client.delete("visits")
 
 
-def test_second_upgrade_changes_nothing(upgrade, playbook):
-    run = playbook.run(upgrade, name=PLAYBOOK)
+def test_second_upgrade_changes_nothing(upgrade, cache_playbook):
+    run = cache_playbook.run(upgrade, name=PLAYBOOK)
     assert run.changed == 0 and Message("REDIS_UPGRADE_PENDING") not in run.messages, run.output
 
 
-def test_refuses_a_downgrade(cache, upgrade, playbook):
+def test_refuses_a_downgrade(cache, upgrade, cache_playbook):
     before = snapshot(cache)
-    run = playbook.run({**upgrade, "redis_version": "7.0"}, fails=True, name=PLAYBOOK)
+    run = cache_playbook.run({**upgrade, "redis_version": "7.0"}, fails=True, name=PLAYBOOK)
     assert Message("REDIS_DOWNGRADE_REFUSED", ["7.0", "8.0"]) in run.messages, run.output
     assert snapshot(cache) == before

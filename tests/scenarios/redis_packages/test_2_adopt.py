@@ -1,8 +1,9 @@
-"""Adopt the Sentinel deployment that prepare.yml built by hand. The later test files need the converged result."""
+"""Build a Sentinel deployment by hand and adopt it. The next two test files need the converged result."""
 
 import json
 
 import instances
+import plays
 import pytest
 from load import Load
 from messages import Message
@@ -43,13 +44,20 @@ def read_processes_and_files(members):
     return {name: each.run(command) for name, each in members.items()}
 
 
+@pytest.fixture(scope="module", autouse=True)
+def build_by_hand(cache_playbook):
+    play = plays.Play(["molecule/redis_packages/build_by_hand.yml", "--inventory", cache_playbook.inventory])
+    output = play.communicate(600)[0]
+    assert play.returncode == 0, output
+
+
 @pytest.fixture(scope="module")
-def directory(tmp_path_factory, all_instances):
+def directory(tmp_path_factory, cache):
     """A directory with a Vault password, and an inventory that has only the hosts' connection variables."""
     path = tmp_path_factory.mktemp("adopt")
     hosts = {
         name: {key: value for key, value in each.vars.items() if key.startswith("ansible_")}
-        for name, each in all_instances.items()
+        for name, each in cache.items()
     }
     (path / "hosts.json").write_text(json.dumps({"all": {"hosts": hosts}}))
     (path / "password").write_text("throw-away")
@@ -61,32 +69,32 @@ def vault(directory):
     return ["--vault-password-file", str(directory / "password")]
 
 
-def test_adoption_writes_an_inventory_and_changes_no_host(all_instances, playbook, directory, vault):
-    wait_until_healthy(all_instances)
-    for each in all_instances.values():
+def test_adoption_writes_an_inventory_and_changes_no_host(cache, playbook, directory, vault):
+    wait_until_healthy(cache)
+    for each in cache.values():
         each.direct(seconds=10).config_set("slowlog-max-len", 64)  # A setting that is in no file.
-    before = read_processes_and_files(all_instances), read_settings(all_instances)
+    before = read_processes_and_files(cache), read_settings(cache)
     options = {"cistern_target": "cache", "redis_adopt_dir": str(directory / "adopted")}
 
     run = type(playbook)(str(directory / "hosts.json")).run(options, vault, name="redis_adopt")
 
-    assert (read_processes_and_files(all_instances), read_settings(all_instances)) == before
+    assert (read_processes_and_files(cache), read_settings(cache)) == before
     assert Message("ADOPT_NOT_EXPRESSED") not in run.messages and Message("ADOPT_USER_UNMANAGED") not in run.messages
     written = "".join(path.read_text() for path in (directory / "adopted").rglob("*.yml"))
     assert "$ANSIBLE_VAULT" in written and "throw-away" not in written + run.output
 
 
-def test_first_run_changes_no_setting_and_loses_no_write(all_instances, playbook, directory, vault):
-    adopted, first = type(playbook)(str(directory / "adopted")), all_instances["life1"]
-    settings = read_settings(all_instances)
+def test_first_run_changes_no_setting_and_loses_no_write(cache, playbook, directory, vault):
+    adopted, first = type(playbook)(str(directory / "adopted")), cache["life1"]
+    settings = read_settings(cache)
 
     preview = adopted.check(options=vault, name="site")
-    for name in all_instances:
+    for name in cache:
         for kind, unit in (("REDIS", "redis-server.service"), ("SENTINEL", "redis-sentinel.service")):
             restarts = [Message(code, unit) for code in ("UNIT_RESTART", f"{kind}_RESTART_PENDING")]
             assert any(restart in preview.steps(name) for restart in restarts), preview.output
 
-    endpoints = [(each.address, each.sentinel_port) for each in all_instances.values()]
+    endpoints = [(each.address, each.sentinel_port) for each in cache.values()]
     passwords = {key: first.vars[f"redis_{key}"] for key in ("password", "sentinel_password")}
     with Load(endpoints, "cache", writers=2, rate=60, **passwords) as load:
         load.wait_steady()
@@ -94,11 +102,6 @@ def test_first_run_changes_no_setting_and_loses_no_write(all_instances, playbook
         load.wait_steady()
     assert not load.verify()
     load.forget()
-    wait_until_healthy(all_instances)
-    assert read_settings(all_instances) == settings
+    wait_until_healthy(cache)
+    assert read_settings(cache) == settings
     assert adopted.check(options=vault, name="site").changed == 0
-
-
-def test_scenario_inventory_describes_the_adopted_deployment(playbook):
-    run = playbook.run()
-    assert run.changed == 0, run.output

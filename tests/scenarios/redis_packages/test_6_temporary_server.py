@@ -34,7 +34,7 @@ SCRATCH = "/tmp/cistern-temporary-*"
 
 
 def test_temporary_server_is_confined_and_ends_with_its_caller(all_instances, playbook, tmp_path):
-    host = all_instances["vendor1-counters"]
+    host = all_instances["pinned-counters"]
     marker_library.build(tmp_path / "probe.so", source=PROBE)
     apt_archive.run_with_input(host, f"install -D /dev/stdin {LIBRARY}", (tmp_path / "probe.so").read_bytes())
 
