@@ -39,3 +39,4 @@ all:
     spare:
       hosts:
         outsider: {ansible_host: 10.213.17.13}
+        witness: {ansible_host: 10.213.17.15}       # see links.yml

@@ -1,8 +1,9 @@
 # A named Redis instance with a replica and Sentinels, and a Citus cluster, both with backups.
+# test_links.py provisions them on the machines of inventory.yml that have no server, so that the other tests' runs stay small.
 all:
   vars:
-    lab_network: links
-    lab_subnet: 10.213.52.0/24
+    lab_network: security
+    lab_subnet: 10.213.17.0/24
     lab_suite: bookworm
     redis_password: throw-away-1-of-molecule
     redis_sentinel_password: throw-away-2-of-molecule
@@ -14,24 +15,24 @@ all:
         redis_mode: sentinel
         redis_group_config: {appendonly: true, repl-diskless-sync-delay: 0}
         # The tests start the jobs.
-        redis_backup: {repository: /srv/backup, password: throw-away-3-of-molecule, schedule: yearly, verify: yearly}
+        redis_backup: {repository: /srv/redis-backup, password: throw-away-3-of-molecule, schedule: yearly, verify: yearly}
       hosts:
-        cache1: {ansible_host: 10.213.52.11}
-        cache2: {ansible_host: 10.213.52.12}
+        app1: {ansible_host: 10.213.17.14}
+        outsider: {ansible_host: 10.213.17.13}
     redis_sentinel:
       hosts:
-        cache1:
-        cache2:
-        witness: {ansible_host: 10.213.52.13}
+        app1:
+        outsider:
+        witness: {ansible_host: 10.213.17.15}
     citus:
       vars:
         citus_apt_repository:
-          uri: http://10.213.52.10:8099/archive
+          uri: http://10.213.17.14:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: throw-away-4-of-molecule
-        citus_client_networks: [10.213.52.0/24]
+        citus_client_networks: [10.213.17.0/24]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-links"
         citus_backup:
           repository: {type: posix, path: /srv/backup}
@@ -44,10 +45,10 @@ all:
       children:
         citus_coordinator:
           hosts:
-            coordinator: {ansible_host: 10.213.52.21}
+            witness:
         citus_worker:
           hosts:
-            worker1: {ansible_host: 10.213.52.22}
+            outsider:
     archive:
       hosts:
-        repository: {ansible_host: 10.213.52.10}
+        app1:
