@@ -1,15 +1,7 @@
-"""Every test leaves the deployment serving clients over mTLS, so one run at the end restores the rest."""
+"""Every test leaves the deployment serving clients over mTLS."""
 
 import instances
 import pytest
-
-
-@pytest.fixture(scope="session", autouse=True)
-def converge_at_end(playbook, all_instances):
-    playbook.settled = True
-    yield
-    if not playbook.settled:
-        playbook.run()
 
 
 @pytest.fixture

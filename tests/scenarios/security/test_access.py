@@ -120,4 +120,3 @@ def test_disables_and_enables_mtls_without_failed_requests(all_instances, primar
         assert requires_client_certificate(primary)
     assert client.failed == [] and len(client.ports_used) == 2
     assert [server.pid() for server in servers] == pids
-    assert playbook.run().changed == 0

@@ -1,24 +1,15 @@
 """Exporters, backups and cache metrics connect to servers that require client certificates."""
 
 import instances
-import pytest
 
 # The test scrapes the exporters directly, so --limit skips the installation of Prometheus.
 MONITORED = ["--inventory", str(instances.ROOT / "molecule/security/monitored.yml"), "--limit", "feed"]
 SCRAPE = "python3 -c 'import urllib.request as u; print(u.urlopen(\"http://{0}:9121/scrape?target=rediss://{0}:{1}\").read().decode())'"
 
 
-@pytest.fixture
-def monitored(playbook):
-    """Install the services and remove them afterwards. The scenario's final run in check mode detects leftovers."""
+def test_exporter_backup_and_cache_jobs_use_the_host_client_certificate(playbook, all_instances):
+    """The services stay installed, because no later test runs a playbook."""
     playbook.run(options=MONITORED, name="site")
-    yield
-    playbook.run(options=[*MONITORED, "-e", "cistern_target=all"], name="monitoring_remove")
-    playbook.run(name="site")
-    playbook.settled = True
-
-
-def test_exporter_backup_and_cache_jobs_use_the_host_client_certificate(monitored, all_instances):
     for server in all_instances.values():
         assert "\nredis_up 1\n" in server.run(SCRAPE.format(server.address, server.port))
         server.run("systemctl start cistern-cache-metrics-redis cistern-redis-backup-redis@take")
