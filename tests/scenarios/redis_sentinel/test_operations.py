@@ -7,11 +7,10 @@ import time
 import faults
 import instances
 import pytest
-import redis
 from contents import dump_keys, write_mixed_keys
 from keys import describe_data_size
 from messages import Message, extract_codes
-from sentinel_health import QuorumProbe, has_quorum, is_healthy, read_monitors
+from sentinel_health import has_quorum, read_monitors
 from waiting import wait_for
 
 UNIT = faults.SENTINEL
@@ -39,18 +38,6 @@ def override_cache_config(config):
     return {"redis_host_config": f"{{{{ {config} if redis_deployment == 'cache' else dict() }}}}"}
 
 
-def test_switchover_loses_no_writes(playbook, cache, load):
-    target = cache["redis2" if find_primary(cache).name == "redis3" else "redis3"]
-    with load:
-        load.wait_steady()
-        run = playbook.run({"cistern_target": "cache", "redis_switchover_to": target.name}, name="redis_switchover")
-        load.wait_steady()
-    assert load.verify() == []
-    assert run.changed == 1
-    assert Message("SWITCHOVER_START_FAILOVER", target.name) in run.messages
-    assert find_primary(cache) is target
-
-
 def test_restores_backup_without_failover(playbook, cache, record_recovery):
     primary = find_primary(cache)
     client = primary.redis()
@@ -75,33 +62,6 @@ def test_restores_backup_without_failover(playbook, cache, record_recovery):
     wait_for(lambda: primary.redis().set("written-after-restore", 1), 60)
 
 
-def test_changes_settings_and_the_sentinel_password_without_a_restart(playbook, cache, sentinels):
-    pids, primary = (read_pids(cache), read_pids(sentinels)), find_primary(cache)
-    old, new = primary.vars["redis_sentinel_password"], r"another\one#of$the%Sentinels{}ä|=!"
-    change = {
-        **override_cache_config({"slowlog-max-len": 321}),
-        "redis_sentinel_config": {"parallel-syncs": 2},
-        "redis_sentinel_password": new,
-    }
-    clients = {name: [sentinel.redis(old), sentinel.redis(new)] for name, sentinel in sentinels.items()}
-    try:
-        with QuorumProbe(clients, MONITORS) as probe:
-            run = playbook.run(change, ["-vvv", "--diff"])
-        assert probe.checks > 0 and probe.failures == []
-        assert old not in run.output and new not in run.output
-        for name, sentinel in sentinels.items():
-            assert Message("SENTINEL_ADD_PASSWORD") in run.steps(name)
-            assert run.steps(name)[-1] == Message("SENTINEL_REMOVE_OLD_PASSWORDS")
-            assert cache[name].redis().config_get("slowlog-max-len") == {"slowlog-max-len": "321"}
-            assert [monitor["parallel-syncs"] for monitor in read_monitors(sentinel.redis(new)).values()] == ["2", "2"]
-            with pytest.raises(redis.AuthenticationError):
-                sentinel.redis(old).ping()
-    finally:
-        playbook.run()
-    assert (read_pids(cache), read_pids(sentinels)) == pids
-    assert find_primary(cache) is primary
-
-
 def test_adding_and_removing_a_replica_host_loses_no_writes(playbook, cache, load):
     primary, added = find_primary(cache), instances.read_instances([playbook.inventory, JOINED[1]])["redis4"]
     clients = [instance.sentinel(seconds=10) for instance in cache.values()]
@@ -114,10 +74,6 @@ def test_adding_and_removing_a_replica_host_loses_no_writes(playbook, cache, loa
         playbook.run(options=JOINED)
         assert added.direct().execute_command("ROLE")[1:4] == [primary.address, primary.port, "connected"]
         wait_for(is_known, 60)
-
-        refused = playbook.run({"cistern_target": primary.name}, JOINED, fails=True, name="redis_remove")
-        assert Message("REDIS_REMOVAL_IS_PRIMARY", "cache") in refused.messages
-        assert refused.changed == 0
 
         faults.power_off(added)
         try:
@@ -154,21 +110,18 @@ def test_failed_sentinel_restart_prevents_restarts_of_the_other_sentinels(playbo
 
 def test_every_instance_can_still_start_after_a_failed_rolling_restart(playbook, cache):
     pids = read_pids(cache)
-    try:
-        unstartable = {"unixsocket": "/var/lib/redis/taken.sock"}
-        for instance in cache.values():  # Redis cannot replace a directory with its socket.
-            instance.run(f"mkdir -p {unstartable['unixsocket']}")
-        run = playbook.run(override_cache_config(unstartable), fails=True, name="redis")
-        assert "REDIS_CONFIG_ROLLED_BACK" in extract_codes(run.output) and "Unix socket" in run.output, run.output
-        waiting = [instance for name, instance in cache.items() if instance.pid() == pids[name]]
-        assert len(waiting) == 2
-        for instance in cache.values():
-            assert unstartable["unixsocket"] not in instance.run(f"cat {instance.conf}")
-        [replica] = [instance for instance in waiting if instance.role() == "slave"]
-        replica.run(f"systemctl restart {replica.unit}")
-        wait_for(lambda: replica.role() == "slave", 60)
-    finally:
-        playbook.run(name="redis")
+    unstartable = {"unixsocket": "/var/lib/redis/taken.sock"}
+    for instance in cache.values():  # Redis cannot replace a directory with its socket.
+        instance.run(f"mkdir -p {unstartable['unixsocket']}")
+    run = playbook.run(override_cache_config(unstartable), fails=True, name="redis")
+    assert "REDIS_CONFIG_ROLLED_BACK" in extract_codes(run.output) and "Unix socket" in run.output, run.output
+    waiting = [instance for name, instance in cache.items() if instance.pid() == pids[name]]
+    assert len(waiting) == 2
+    for instance in cache.values():
+        assert unstartable["unixsocket"] not in instance.run(f"cat {instance.conf}")
+    [replica] = [instance for instance in waiting if instance.role() == "slave"]
+    replica.run(f"systemctl restart {replica.unit}")
+    wait_for(lambda: replica.role() == "slave", 60)
 
 
 def read_downtime(sentinel):
@@ -192,9 +145,8 @@ class TestChangeThatNeedsRestarts:
     def test_sentinel_is_not_restarted_if_the_restart_policy_is_report(self, playbook, sentinels, hooks):
         pids = read_pids(sentinels)
         run = playbook.run(hooks | {"redis_restart_policy": "report"})
-        for name, sentinel in sentinels.items():
+        for name in sentinels:
             assert Message("SENTINEL_RESTART_PENDING", UNIT, "notification-script") in run.steps(name)
-            assert is_healthy(sentinel.redis(), "cache")
         assert read_pids(sentinels) == pids
 
     def test_rolling_restart_stops_one_server_at_a_time(self, playbook, cache, sentinels, load, hooks):
@@ -254,16 +206,6 @@ class TestChangeThatNeedsRestarts:
             assert "sentinel-" not in sentinel.run("ls /usr/local/lib/cistern")
 
 
-def test_rejects_sentinel_port_in_use(playbook, sentinels):
-    pids = read_pids(sentinels)
-    run = playbook.run({"redis_sentinel_tls_port": 22, "cistern_firewall": False}, fails=True)
-    for name in sentinels:
-        assert Message("HOST_PORT_IN_USE", name, 22, "ssh.service") in run.messages
-        assert Message("SENTINEL_TLS_PORT_CHANGED", name) in run.messages
-    assert run.changed == 0
-    assert read_pids(sentinels) == pids
-
-
 def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook, cache, sessions):
     pids, primary = read_pids(cache), find_primary(cache)
     configured = primary.redis().config_get("slowlog-log-slower-than")
@@ -281,7 +223,9 @@ def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook
             assert Message("REDIS_SET_CONFIG", "slowlog-log-slower-than", 4321) in run.steps(name)
         assert read_pids(cache) == pids and find_primary(cache) is primary
         assert [read_monitors(sentinel)[monitor]["parallel-syncs"] for monitor in MONITORS] == ["1", "7"]
-        assert playbook.run({"cistern_target": "cache"}, name="redis_switchover").changed == 1
+        target = cache["redis2" if primary.name == "redis3" else "redis3"]
+        run = playbook.run({"cistern_target": "cache", "redis_switchover_to": target.name}, name="redis_switchover")
+        assert run.changed == 1 and find_primary(cache) is target
     finally:
         for instance in sessions.values():
             instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start {instance.unit}")

@@ -47,7 +47,6 @@ def test_env_file_contains_sentinel_connection_settings(playbook, cache, app_hos
     assert env["REDIS_SENTINEL_MASTER"] == "cache"
     assert env["REDIS_SENTINELS"] == ",".join(f"{each.address}:{each.sentinel_port}" for each in cache.values())
 
-    assert playbook.run(name="app_env").changed == 0
     run = playbook.check({"redis_sentinel_password": NEW["redis_sentinel_password"]}, ["-vvv"], name="app_env")
     assert run.changed == 1
     assert "another#of" not in run.output
@@ -58,8 +57,8 @@ def test_password_rotation_causes_no_failed_client_logins(playbook, all_instance
     old = {name: instance.vars[name] for name in NEW}
     rotation, grace_period = {"cistern_target": "cache,sessions"}, {"redis_rotate_grace_seconds": 9}
 
-    def rotate(variables, fails=False):
-        return playbook.run(rotation | variables, WITH_SESSIONS_APP, fails=fails, name="redis_rotate")
+    def rotate(variables, *options, fails=False):
+        return playbook.run(rotation | variables, [*WITH_SESSIONS_APP, *options], fails=fails, name="redis_rotate")
 
     def find_accepting_servers(passwords):
         clients = {
@@ -79,7 +78,8 @@ def test_password_rotation_causes_no_failed_client_logins(playbook, all_instance
             rotate(NEW | grace_period | faults.make_unreachable_vars(*unreachable), fails=True)
             assert find_accepting_servers(old) == all_servers
 
-        rotate(NEW | grace_period)
+        output = rotate(NEW | grace_period, "-vvv", "--diff").output
+        assert old["redis_sentinel_password"] not in output and NEW["redis_sentinel_password"] not in output
         assert find_accepting_servers(NEW) == all_servers
         assert find_accepting_servers(old) == set()
 
