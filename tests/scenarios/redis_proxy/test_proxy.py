@@ -12,6 +12,7 @@ from waiting import wait_for
 
 UNIT, CONFIG = "cistern-redis-proxy.service", "/etc/cistern-redis-proxy/haproxy.cfg"
 OWN_PLAY = "../molecule/redis_proxy/own_play"
+DESCRIBE_OTHER_HAPROXY = "(systemctl show --property MainPID haproxy; cat /etc/haproxy/haproxy.cfg)"
 NEW_PASSWORDS = {"redis_password": "throw-away-3-of-molecule", "redis_sentinel_password": "throw-away-4-of-molecule"}
 
 
@@ -41,18 +42,16 @@ def test_login_of_the_checks_cannot_access_keys(proxied):
             client.execute_command(*command)
 
 
-def test_port_in_use_is_refused_and_another_haproxy_is_left_alone(playbook, proxied):
+def test_port_in_use_is_refused(playbook, proxied):
     app = proxied.apps["app1"]
     # The packaged unit mounts /dev/log, which the test hosts lack.
     app.run("sed /^BindReadOnlyPaths/d /lib/systemd/system/haproxy.service > /etc/systemd/system/haproxy.service")
     app.run("systemctl daemon-reload")
     app.run("printf 'listen other\\n bind 127.0.0.1:7000\\n' >> /etc/haproxy/haproxy.cfg; systemctl start haproxy")
-    before = app.run("systemctl show --property MainPID haproxy; cat /etc/haproxy/haproxy.cfg")
+    app.run(f"{DESCRIBE_OTHER_HAPROXY} > /root/other-haproxy")
     listeners = {"redis_proxy_listeners": [{"deployment": "cache", "port": 7000}]}
     run = playbook.run(listeners, ["--limit", "app1"], fails=True, name="redis_proxy")
     assert "[HOST_PORT_IN_USE]" in run.output and not run.changed
-    assert not playbook.run(name="redis_proxy").changed
-    assert app.run("systemctl show --property MainPID haproxy; cat /etc/haproxy/haproxy.cfg") == before
 
 
 def test_server_with_another_name_is_rejected_and_the_doctor_reports_it(playbook, proxied):
@@ -135,11 +134,16 @@ def test_busy_connections_are_closed_when_the_primary_drops_its_packets(proxied,
     proxied.wait_until_healthy()
 
 
-def test_own_play_updates_the_proxies_and_a_limit_that_excludes_them_is_refused(playbook, proxied):
+def test_own_play_updates_the_proxies_and_refuses_a_dead_or_excluded_one_that_it_needs(playbook, proxied):
     """The servers of `queue` move towards mTLS and back, one step per run."""
     tls = {"queue_tls": "required"}
-    # The first step only adds the TLS port, which the proxies do not use yet.
-    assert playbook.run(tls, ["--limit", "queue"], name=OWN_PLAY).changed
+    faults.power_off(proxied.apps["app2"])
+    try:
+        assert "[PROXY_UNREACHABLE]" in playbook.run(fails=True, name=OWN_PLAY).output
+        # The limit excludes a dead and a running proxy. The first step only adds the TLS port, which neither uses yet.
+        assert playbook.run(tls, ["--limit", "queue"], name=OWN_PLAY).changed
+    finally:
+        faults.power_on(proxied.apps["app2"])
     assert proxied.find_server(QUEUE_PORT)
     refused = playbook.run(tls, ["--limit", "queue"], fails=True, name=OWN_PLAY)
     assert "[PROXY_EXCLUDED]" in refused.output and not refused.changed
@@ -147,19 +151,13 @@ def test_own_play_updates_the_proxies_and_a_limit_that_excludes_them_is_refused(
     assert proxied.find_server(QUEUE_PORT)
     for app in proxied.apps.values():
         assert "queue.crt" in app.run(f"cat {CONFIG}")
+    list_workers = f"pgrep --parent $(systemctl show --property MainPID --value {UNIT})"
     for _step in range(2):
+        # The connections of a draining worker would keep the TLS port open.
+        wait_for(lambda: all(len(app.run(list_workers).split()) == 1 for app in proxied.apps.values()), 60)
         playbook.run(name=OWN_PLAY)
         assert proxied.find_server(QUEUE_PORT)
     assert not playbook.run(name=OWN_PLAY).changed
-
-
-def test_own_play_fails_for_a_dead_proxy_host_unless_it_is_excluded(playbook, proxied):
-    faults.power_off(proxied.apps["app2"])
-    try:
-        assert "[PROXY_UNREACHABLE]" in playbook.run(fails=True, name=OWN_PLAY).output
-        assert playbook.run({"redis_config": {"hz": 11}}, ["--limit", "!app2"], name=OWN_PLAY).changed
-    finally:
-        faults.power_on(proxied.apps["app2"])
 
 
 def test_prometheus_alerts_on_a_stopped_proxy_and_on_one_without_a_primary(playbook, proxied):
@@ -197,7 +195,8 @@ def test_rotation_reloads_the_proxy(playbook, proxied):
 
 def test_removal_updates_the_proxy(playbook, proxied):
     app = proxied.apps["app1"]
-    playbook.run({"cistern_target": "queue2", **NEW_PASSWORDS}, fails=True, name="redis_remove")
+    refused = playbook.run({"cistern_target": "queue2", **NEW_PASSWORDS}, fails=True, name="redis_remove")
+    assert "[REDIS_REMOVAL_IS_PRIMARY]" in refused.output and not refused.changed
     assert "queue2" in app.run(f"cat {CONFIG}")
     playbook.run({"cistern_target": "queue3", **NEW_PASSWORDS}, name="redis_remove")
     assert "queue3" not in app.run(f"cat {CONFIG}") and proxied.find_server(QUEUE_PORT)
@@ -205,8 +204,9 @@ def test_removal_updates_the_proxy(playbook, proxied):
     assert "queue" not in app.run(f"cat {CONFIG}") and proxied.find_server()
 
 
-def test_empty_list_removes_the_proxy(playbook, proxied):
+def test_empty_list_removes_the_proxy_and_no_run_has_touched_the_other_haproxy(playbook, proxied):
     playbook.run({"redis_proxy_listeners": []}, name="redis_proxy")
     app = proxied.apps["app1"]
     assert not app.host.service(UNIT).is_running and app.run("ls /etc/cistern-redis-proxy") == ""
     assert app.host.service("haproxy").is_running
+    assert app.run(DESCRIBE_OTHER_HAPROXY) == app.run("cat /root/other-haproxy")
