@@ -1,9 +1,11 @@
 # A coordinator and a worker. The tests add a second worker with joined.yml and remove it again. `repository` serves the packages.
+# scratch.yml describes a second environment, which receives a copy of the data.
 all:
   vars:
     lab_network: citus
     lab_subnet: 10.213.7.0/24
     lab_suite: bookworm
+    lab_shared_dir: /srv/shared
     cistern_firewall: true
   children:
     citus:
@@ -33,13 +35,17 @@ all:
           conversation_members: {column: conversation_id, colocate_with: conversation}
           messages: {column: conversation_id, colocate_with: conversation}
         citus_backup:
-          repository: {path: /srv/backup}
-          password: throw-away-backup-password
+          repository: {path: /srv/shared/chat}
+          password: 'throw-away#4\of$the{Depot}`für`'
           # No timer may fire during the tests.
           full: yearly
           differential: yearly
           restore_point: yearly
           verify: yearly
+          keep: {full: 2}
+          pause_workers: true
+          # The default, gzip, dominates the CPU time of backups and restores.
+          options: {compress-type: lz4}
       children:
         citus_coordinator:
           hosts:
@@ -50,6 +56,10 @@ all:
     spare:
       hosts:
         worker2: {ansible_host: 10.213.7.13}
+    scratch:
+      hosts:
+        scratch1: {ansible_host: 10.213.7.15}
+        scratch2: {ansible_host: 10.213.7.16}
     archive:
       hosts:
         repository: {ansible_host: 10.213.7.10}

@@ -1,4 +1,4 @@
-# A coordinator, a worker and a spare worker, on PostgreSQL 15. See .config/molecule/config.yml for the rest.
+# Citus without standbys on Debian 12 and PostgreSQL 15: backups, restores, lost nodes, extensions, rotation, workers and upgrades.
 ansible:
   playbooks:
     prepare: prepare.yml

@@ -75,7 +75,7 @@
       register: __store_certificate
 
 - name: Make the Citus nodes trust the object store
-  hosts: ~^(store|citus|scratch|spare)$
+  hosts: ~^(store|citus|spare)$
   become: true
   gather_facts: false
   tasks:

@@ -1,15 +1,12 @@
-"""Run the backup units of a Citus node on its host, and inspect the repository."""
+"""Run the backup units of a Citus node on its host."""
 
 import contextlib
 import json
-import re
 from concurrent.futures import ThreadPoolExecutor
 
 import faults
 
 STATE = "/var/lib/cistern/citus-backup"
-# The address of the object store on its own host.
-STORE = "http://127.0.0.1:5000"
 
 
 class Backups:
@@ -37,31 +34,3 @@ class Backups:
             watcher = pool.submit(faults.run_on_host, self.node, wait)
             yield watcher.done
             watcher.result()
-
-
-class Store:
-    """The objects of the S3 repository. `instance` is the host that runs the object store."""
-
-    def __init__(self, instance, repository):
-        self.instance = instance
-        self.bucket, self.path = repository["s3-bucket"], repository["path"].strip("/")
-
-    def objects(self, directory):
-        """Return {name: size in bytes} of the first 1,000 objects below a repository directory."""
-        listed = self._python(f"read('{STORE}/{self.bucket}?list-type=2&prefix={self.path}/{directory}').decode()")
-        found = re.findall(r"<Key>([^<]+)</Key>.*?<Size>(\d+)</Size>", listed, re.DOTALL)
-        return {name: int(size) for name, size in found}
-
-    def remove(self, name):
-        self._python(f"urlopen(Request('{STORE}/{self.bucket}/{name}', method='DELETE', headers=who)).status")
-
-    def _python(self, expression):
-        program = f"""
-import sys
-from urllib.request import Request, urlopen
-# The server requires an Authorization header but does not verify it.
-who = {{"Authorization": "AWS4-HMAC-SHA256 Credential=x/20260101/x/s3/aws4_request", "Content-Type": "a/b"}}
-read = lambda where: urlopen(Request(where, headers=who)).read()
-sys.stdout.write(str({expression}))
-"""
-        return faults.run_on_host(self.instance, f"python3 - <<'PROGRAM'\n{program}\nPROGRAM")

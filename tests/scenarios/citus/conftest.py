@@ -1,6 +1,7 @@
 """Fixtures of the citus scenario. The tests of a file run in order, and each file restores the inventory's state."""
 
 import chat_tables
+import citus_backups
 import citus_load
 import faults
 import nodes
@@ -57,14 +58,54 @@ def application(inventory):
     return connect_over_ssh(host_vars, host_vars["ansible_host"])
 
 
+@pytest.fixture(scope="session")
+def worker(cluster):
+    [found] = nodes.list_workers(cluster)
+    return found
+
+
+@pytest.fixture(scope="session")
+def backups(cluster):
+    return {name: citus_backups.Backups(node) for name, node in cluster.items()}
+
+
 @pytest.fixture
+def restore_after_failure(request, playbook, cluster):
+    """Tests undo their own changes, so restore the latest backup only after a failure."""
+    yield
+    if getattr(request.node, "failed", False):
+        playbook.run(
+            {"cistern_target": "chat", "citus_restore_to": "latest", "cistern_confirm": ["chat", *cluster]},
+            name="citus_restore",
+        )
+
+
+@pytest.fixture(scope="session")
 def tables(playbook, coordinator):
     """Create and distribute the application's tables, and add the conversations that the workload needs."""
-    if chat_tables.list_distributed_tables(coordinator) != set(coordinator.vars["citus_tables"]):
-        chat_tables.create_tables(coordinator)
-        playbook.run()
+    chat_tables.create_tables(coordinator)
+    playbook.run(options=["--tags", "citus_tables"])
     with coordinator.connect() as connection:
         citus_load.create_conversations(connection)
+
+
+@pytest.fixture(scope="module")
+def base_backups(tables, coordinator, backups):
+    """Insert rows and take a full backup of each node."""
+    with coordinator.connect() as connection:
+        connection.execute(
+            "INSERT INTO messages (conversation_id, sender_id, body) SELECT n % 64 + 1, n, md5(n::text)"
+            " FROM generate_series(1, 2000) n"
+        )
+    for units in backups.values():
+        units.run("full")
+
+
+@pytest.fixture
+def backed_up(base_backups, coordinator, backups):
+    """Create a restore point, and return the row count and checksum at that point."""
+    backups[coordinator.name].run("point")
+    return chat_tables.checksum_messages(coordinator)
 
 
 @pytest.fixture

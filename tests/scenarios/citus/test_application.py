@@ -1,4 +1,4 @@
-"""The database settings in the application's .env file are sufficient to connect."""
+"""The database settings in the application's .env file are sufficient to connect, and the database has its locale."""
 
 import psycopg
 import states
@@ -29,3 +29,8 @@ def test_application_connects_with_database_url(playbook, coordinator, applicati
         assert connection.execute(
             "SELECT current_user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
         ).fetchone() == (coordinator.vars["citus_user"], True)
+
+
+def test_text_is_sorted_by_the_locale_on_all_nodes(cluster):
+    for node in cluster.values():
+        assert node.value("SELECT min(name) FROM unnest(ARRAY['Zoe', 'adam']) name") == "adam"

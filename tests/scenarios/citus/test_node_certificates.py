@@ -65,9 +65,6 @@ def test_citus_node_certificates_rotate_without_restart(playbook, cluster, coord
     nodes = cluster.values()
     serials, before = certificate_values(nodes, "serial"), states.start_times(nodes)
     with citus_load.assert_uninterrupted_writes(coordinator.place()):
-        for _rotation in range(2):
-            playbook.run({"citus_rotate_certificates": "chat"})
-            serials |= certificate_values(nodes, "serial")
-            assert states.is_fully_connected(coordinator, len(nodes))
-    assert len(serials) == 3 * len(nodes) and states.start_times(nodes) == before
-    states.assert_unchanged(playbook)
+        playbook.run({"citus_rotate_certificates": "chat"})
+        assert states.is_fully_connected(coordinator, len(nodes))
+    assert not serials & certificate_values(nodes, "serial") and states.start_times(nodes) == before

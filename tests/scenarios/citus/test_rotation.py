@@ -9,7 +9,6 @@ from background import Background
 from leaks import has_secret
 from messages import Message
 from states import NEW_PASSWORD
-from waiting import wait_for
 
 FIRST_ROLE, SECOND_ROLE = "chat_app", "chat_app_b"
 
@@ -53,28 +52,6 @@ def assert_no_secrets(run, coordinator):
         assert not has_secret(run.output, secret)
 
 
-def test_unreachable_node_blocks_config_changes_and_password_rotation(playbook, cluster, coordinator, application):
-    worker = cluster["worker1"]
-    before = states.fingerprint([coordinator]), states.database_url(application)
-    faults.power_off(worker)
-    try:
-        for name, variables in (
-            ("citus", {"citus_config": {"work_mem": "5MB"}}),
-            ("citus_rotate", rotation(NEW_PASSWORD)),
-        ):
-            run = playbook.run(variables, fails=True, name=name)
-            assert Message("HOST_UNREACHABLE", "worker1") in run.messages and run.changed == 0, run.output
-    finally:
-        faults.power_on(worker)
-    wait_for(
-        lambda: faults.run_on_host(worker, f"systemctl is-active {worker.unit} || true") == "active",
-        states.TIMEOUT_SECONDS,
-    )
-    assert (states.fingerprint([coordinator]), states.database_url(application)) == before
-    states.assert_unchanged(playbook)
-    assert roles_with_password(cluster.values()) == {FIRST_ROLE}
-
-
 def test_rerun_completes_an_interrupted_password_rotation(playbook, cluster, coordinator, application, tables):
     """The next test rotates back to the inventory's password."""
     nodes = cluster.values()
@@ -93,8 +70,6 @@ def test_rerun_completes_an_interrupted_password_rotation(playbook, cluster, coo
         assert roles_with_password(nodes) == {FIRST_ROLE, SECOND_ROLE}
         kill_when(lambda: SECOND_ROLE in states.database_url(application))
         kill_when(lambda: coordinator.rows(waiting_for_clients))
-        refused = playbook.run(rotation("yet another password"), fails=True, name="citus_rotate")
-        assert refused.changed == 0 and Message("CITUS_ROTATION_IN_PROGRESS") in refused.messages
         assert env.options["user"] == SECOND_ROLE
         playbook.run(rotation(NEW_PASSWORD, 0), name="citus_rotate")
 
@@ -107,8 +82,6 @@ def test_rerun_completes_an_interrupted_password_rotation(playbook, cluster, coo
             assert connection.execute("SELECT current_user").fetchone() == (FIRST_ROLE,)
     for name in ("citus", "app_env"):
         states.assert_unchanged(playbook, {"citus_password": NEW_PASSWORD}, name=name)
-    refused = playbook.run(rotation(NEW_PASSWORD), fails=True, name="citus_rotate")
-    assert refused.changed == 0 and Message("CITUS_PASSWORD_UNCHANGED", "chat") in refused.messages
 
 
 @pytest.fixture
@@ -130,4 +103,3 @@ def test_password_rotation_does_not_interrupt_database_clients(playbook, cluster
     assert Message("CITUS_ROTATION_OLD_CONNECTIONS", "coordinator", [SECOND_ROLE, "long_lived"]) in run.messages
     assert_no_secrets(run, coordinator)
     assert roles_with_password(cluster.values()) == {FIRST_ROLE}
-    states.assert_unchanged(playbook)

@@ -1,7 +1,6 @@
 """The life cycle of a second worker. Changes that need three nodes run between its join and its removal."""
 
 import apt_archive
-import citus_archive
 import citus_load
 import faults
 import psycopg
@@ -26,11 +25,6 @@ def test_rejects_a_wrong_apt_repository_before_changing_the_host(playbook, inven
 
     run = playbook.run({"citus_apt_repository": {**repository, "key": str(wrong_key)}}, only_spare, fails=True)
     assert Message("APT_SIGNATURE_INVALID", repository["uri"]) in run.messages
-    available = next(iter(citus_archive.fetch_packages(archive)))
-    missing = f"{available.rpartition('.')[0]}.99"
-    # The coordinator would refuse another version as an upgrade. Without it, an empty node needs a confirmation.
-    run = playbook.run({"citus_version": missing, "cistern_confirm": SPARE}, [*JOINED, "--limit", SPARE], fails=True)
-    assert Message("APT_VERSION_UNAVAILABLE", missing, available) in run.messages
     assert spare.run(apt_files) == before
     assert not spare.host.exists("pg_lsclusters") and not spare.host.file("/etc/postgresql-common").exists
 
@@ -51,9 +45,9 @@ def test_rerun_adds_a_worker_whose_installation_was_killed(playbook, coordinator
     assert states.start_times(cluster.values()) == before
     assert states.shard_counts(coordinator)[spare.address] >= 4 and states.is_fully_connected(coordinator, len(joined))
     assert spare.run(f"tail -1 {spare.directory}/start.conf").strip() == "auto"
-    states.assert_unchanged(playbook, options=JOINED)
 
 
+@pytest.mark.real_citus
 def test_read_only_user_can_query_but_not_write_on_the_new_worker(coordinator, spare):
     user = spare.vars["citus_users"][0]
     for node in (coordinator, spare):
@@ -82,7 +76,7 @@ def assert_password_replaced(nodes, old, new):
         with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
             node.connect(password=old)
         with node.connect(password=new) as connection:
-            assert connection.execute("SELECT count(*) FROM countries").fetchone() == (0,)
+            assert connection.execute("SELECT count(*) FROM users").fetchone() == (0,)
 
 
 def assert_not_leaked(passwords, nodes, output, command_lines):

@@ -8,18 +8,20 @@ import time
 import chat_tables
 import faults
 import instances
+import pytest
+import states
 from messages import Message
+from waiting import wait_for
+
+pytestmark = pytest.mark.usefixtures("restore_after_failure")
 
 
 def reinstall(node, inventory):
-    """Replace a node's machine with a new one that has the same address and trusts the object store."""
-    path = node.vars["citus_backup"]["repository"]["storage-ca-file"]
-    certificate = faults.run_on_host(node, f"cat {path}")
+    """Replace a node's machine with a new one that has the same address."""
     # Shared SSH connections would otherwise outlive the machine.
     faults.run_on_host(node, "pkill sshd")
     faults.remove_machine(node)
     subprocess.run([sys.executable, instances.ROOT / "lab/hosts.py", "up", "-i", inventory], check=True)
-    faults.run_on_host(node, f"echo '{certificate}' > {path}")
 
 
 def prepare_for_restore(playbook, refused):
@@ -40,6 +42,7 @@ def describe_data_size(*nodes):
     return f"{size >> 20} MiB on {len(nodes)} nodes"
 
 
+@pytest.mark.real_citus
 def test_restore_recovers_a_reinstalled_worker(backed_up, playbook, inventory, coordinator, worker, record_recovery):
     reinstall(worker, inventory)
     refused = playbook.run(fails=True)
@@ -84,3 +87,10 @@ def test_config_is_rolled_back_on_all_nodes_when_the_first_restart_fails(playboo
     assert Message("CITUS_CONFIG_ROLLED_BACK") in run.messages, run.output
     assert 'could not create lock file "/nonexistent' in run.output
     assert read_settings() == settings and coordinator.started() == started and worker.started() > started
+
+
+def test_worker_starts_after_a_power_failure(cluster, coordinator, worker):
+    faults.run_on_host(worker, "pkill sshd")
+    faults.power_off(worker)
+    faults.power_on(worker)
+    wait_for(states.throttled(lambda: states.is_fully_connected(coordinator, len(cluster))), states.TIMEOUT_SECONDS)

@@ -1,4 +1,4 @@
-"""Citus backup units under systemd, with a repository on S3."""
+"""Citus backup units under systemd, with a repository on a shared mount."""
 
 import faults
 import pytest
@@ -15,18 +15,6 @@ def test_backup_verification_restores_each_node_to_the_latest_restore_point(back
         assert node.run(f"ls -d {backups[name].state}/verify {node.vars['citus_data_dir']}.verify* || true") == ""
 
 
-def test_wal_is_archived_after_storage_outage(backups, store, worker):
-    pending = "SELECT count(*) AS n FROM pg_ls_archive_statusdir() WHERE name LIKE '%.ready'"
-    faults.freeze_host(store.instance)
-    try:
-        worker.execute("SELECT pg_logical_emit_message(false, 'test', ''); SELECT pg_switch_wal()")
-        wait_for(lambda: worker.value(pending) > 0)
-    finally:
-        faults.unfreeze_host(store.instance)
-    wait_for(lambda: worker.value(pending) == 0, 120)
-    assert backups[worker.name].run("check")["ok"]
-
-
 def test_killed_backup_does_not_block_next_backup(backups, worker):
     units = backups[worker.name]
     faults.run_on_host(worker, f"systemctl start --no-block {units.unit}@full")
@@ -40,12 +28,3 @@ def test_other_users_cannot_read_repository_secrets(cluster, user):
     for node in cluster.values():
         output = faults.run_on_host(node, f"runuser -u {user} -- cat /etc/pgbackrest/cistern-citus.conf 2>&1 || true")
         assert "Permission denied" in output
-
-
-def test_backup_secrets_are_absent_from_arguments_and_logs(coordinator):
-    settings = coordinator.vars["citus_backup"]
-    secrets = [settings["password"], settings["repository"]["s3-key-secret"]]
-    output = faults.run_on_host(
-        coordinator, "journalctl --no-pager --output cat; cat /var/log/postgresql/*; ps -ewwo args"
-    )
-    assert not [secret for secret in secrets if secret in output]

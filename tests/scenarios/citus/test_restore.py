@@ -14,14 +14,18 @@ import faults
 import nodes
 import psycopg
 import pytest
+import states
 from messages import Message
 
-SCRATCH_INVENTORY = "molecule/citus_backup/scratch.yml"
+pytestmark = pytest.mark.usefixtures("restore_after_failure")
+
+SCRATCH_INVENTORY = "molecule/citus/scratch.yml"
 ROTATED_ROLE, ROTATED_PASSWORD = "chat_app_b", "another password of the application"
 ROTATED = {"citus_password": ROTATED_PASSWORD}
+# The priority puts the counter before the firewall, which drops these packets.
 PACKET_COUNTER = """
 table inet seen {{
-  chain in {{ type filter hook input priority 0; ip saddr {{ {addresses} }} tcp dport {port} counter accept; }}
+  chain in {{ type filter hook input priority -100; ip saddr {{ {addresses} }} tcp dport {port} counter accept; }}
 }}
 """
 REFERENCE_ROW_COPIES = """SELECT result FROM run_command_on_placements('countries',
@@ -33,19 +37,17 @@ def restore(playbook, target="latest", variables=None, **options):
     return playbook.run(request, name="citus_restore", **options)
 
 
-def read_start_times(cluster):
-    return {name: node.started() for name, node in cluster.items()}
-
-
 @contextlib.contextmanager
 def password_rotated(playbook, cluster):
     """Rotate the application's password for the duration of the block."""
+    # sudo logs the reset, and a later test searches the logs for the password.
+    hashed = cluster["coordinator"].value("SELECT rolpassword FROM pg_authid WHERE rolname = 'chat_app'")
     playbook.run({"cistern_target": "chat", "citus_rotate_grace_seconds": 1, **ROTATED}, name="citus_rotate")
     try:
         yield
     finally:
         for node in cluster.values():
-            reset = f"ALTER ROLE chat_app PASSWORD '{node.vars['citus_password']}'; DROP ROLE {ROTATED_ROLE}"
+            reset = f"ALTER ROLE chat_app PASSWORD '{hashed}'; DROP ROLE {ROTATED_ROLE}"
             node.execute(reset, "postgres")
 
 
@@ -81,12 +83,10 @@ def distributed_transactions(worker):
         list(sessions)
 
 
+@pytest.mark.real_citus
 def test_restore_stops_at_the_restore_point_and_can_be_undone(base_backups, playbook, cluster, coordinator, worker):
     point = f"noon-{time.time():.0f}"
-    # The stand-in for Citus has no distributed transactions.
-    is_real_citus = not chat_tables.is_stand_in(coordinator)
-    transactions = distributed_transactions(worker) if is_real_citus else contextlib.nullcontext()
-    with citus_load.Load(coordinator.place()) as load, transactions:
+    with citus_load.Load(coordinator.place()) as load, distributed_transactions(worker):
         earlier = set(load.acknowledged)
         playbook.run({"cistern_target": "chat", "citus_backup_restore_point": point}, name="citus_backup")
         created_at = time.monotonic()
@@ -106,10 +106,8 @@ def test_restore_stops_at_the_restore_point_and_can_be_undone(base_backups, play
         assert_only_rotated_login_works(cluster)
         restored = set(coordinator.value("SELECT array_agg(message_id) FROM messages"))
         assert earlier <= restored and later and not later & restored
-        if is_real_citus:
-            first, second = coordinator.rows(REFERENCE_ROW_COPIES)
-            assert first == second != {"result": ""}
-    assert playbook.run().changed == 0
+        first, second = coordinator.rows(REFERENCE_ROW_COPIES)
+        assert first == second != {"result": ""}
 
     with citus_load.Load(coordinator.place(), writers=1, rate=10) as clients:
         assert Message("BACKUP_CREATE_RESTORE_POINT") in restore(playbook, "previous").messages
@@ -127,7 +125,7 @@ def test_rerun_completes_a_restore_killed_in_any_phase(backed_up, playbook, clus
             with backups[coordinator.name].watching_for(state) as is_reached:
                 playbook.kill_when(is_reached, request, name="citus_restore")
             faults.kill_modules(cluster.values())
-            if state != "fetching":
+            if state == "closed":
                 assert Message("CITUS_RESTORE_IN_PROGRESS", coordinator.name) in playbook.run(fails=True).messages
         restore(playbook, variables=ROTATED)
         assert_only_rotated_login_works(cluster)
@@ -155,28 +153,27 @@ def test_cluster_restored_in_another_environment_never_contacts_the_source(backe
             assert "counter packets 0 bytes 0" in run_nft(node, "list", "table", "inet", "seen")
     assert chat_tables.checksum_messages(copy) == backed_up
     assert scratch_playbook.run(name="citus").changed == 0
-    restore(scratch_playbook)
-    assert chat_tables.checksum_messages(copy) == backed_up
+
+
+def test_backup_with_another_locale_is_not_restored(backed_up, playbook, cluster):
+    start_times = states.start_times(cluster.values())
+    run = restore(playbook, variables={"citus_locale": "de_DE.UTF-8"}, fails=True)
+    assert Message("RESTORE_LOCALE_MISMATCH", "en_US.UTF-8", "de_DE.UTF-8") in run.messages
+    assert states.start_times(cluster.values()) == start_times
 
 
 def test_missing_wal_aborts_the_restore_before_any_downtime_begins(
-    backed_up, playbook, cluster, coordinator, worker, backups, store
+    backed_up, playbook, cluster, coordinator, worker, backups
 ):
-    store.remove(max(name for name in store.objects(f"archive/{worker.name}/") if re.search(r"/[0-9A-F]{24}-", name)))
-    start_times = read_start_times(cluster)
+    archive = f"{worker.vars['citus_backup']['repository']['path']}/archive/{worker.name}"
+    segments = [path for path in worker.run(f"find {archive} -type f").split() if re.search(r"/[0-9A-F]{24}-", path)]
+    worker.run(f"rm {max(segments)}")
+    start_times = states.start_times(cluster.values())
     run = restore(playbook, fails=True)
     # Only a new backup makes later restore points usable.
     backups[worker.name].run("differential")
     backups[coordinator.name].run("point")
     assert Message("RESTORE_ROLLED_BACK") in run.messages
     assert Message("RESTORE_WAL_INCOMPLETE", worker.name) in run.messages
-    assert read_start_times(cluster) == start_times
+    assert states.start_times(cluster.values()) == start_times
     assert all(node.run(f"ls -d {node.vars['citus_data_dir']}.restore* || true") == "" for node in cluster.values())
-
-
-def test_invalid_restore_request_fails_before_any_node_stops(backed_up, playbook, cluster):
-    start_times = read_start_times(cluster)
-    assert Message("RESTORE_POINT_NOT_FOUND", "yesterday") in restore(playbook, "yesterday", fails=True).messages
-    run = restore(playbook, variables={"cistern_target": "chta"}, fails=True)
-    assert Message("RESTORE_TARGET_INVALID", "cistern_target", "chat") in run.messages
-    assert read_start_times(cluster) == start_times

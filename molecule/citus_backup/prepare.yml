@@ -1,5 +1,0 @@
-- name: Serve Citus packages
-  ansible.builtin.import_playbook: ../shared/citus.yml
-
-- name: Serve an S3 backup repository
-  ansible.builtin.import_playbook: ../shared/object_store.yml
