@@ -4,7 +4,7 @@ all:
   vars:
     lab_network: citus-ha
     lab_subnet: 10.213.33.0/24
-    lab_suite: bookworm
+    lab_suite: trixie
     cistern_firewall: true
   children:
     citus:
@@ -19,13 +19,14 @@ all:
         citus_password: 'throw-away#1\of$citus-ha {für} "dich"'
         # The application host and the controller.
         citus_client_networks: [10.213.33.10/32, 10.213.33.1/32]
-        citus_config: {shared_buffers: 32MB}
+        citus_config: {shared_buffers: 32MB, shared_preload_libraries: [citus, pg_cron]}
+        citus_locale: en_US.UTF-8
+        citus_extensions:
+          - {name: pg_cron, package: "postgresql-{postgresql}-cron"}
         # The conversion adds the following variables.
         citus_pgbouncer: true
         citus_users:
           - {name: reporting, password: 'throw-away#2\of$reports {für} "dich"'}
-        citus_extensions:
-          - name: pg_trgm
         citus_backup:
           repository:
             type: s3
@@ -33,7 +34,7 @@ all:
             s3-endpoint: store1
             s3-region: molecule
             s3-key: throw-away-2-of-molecule
-            s3-key-secret: throw-away-3-of-molecule
+            s3-key-secret: 'throw-away#3\of$molecule'
             s3-uri-style: path
             path: /chat
             storage-port: 8443
@@ -73,7 +74,7 @@ all:
         repository: {ansible_host: 10.213.33.10}
     store:
       hosts:
-        store1: {ansible_host: 10.213.33.9, lab_suite: trixie}
+        store1: {ansible_host: 10.213.33.9}
     app:
       vars: {app_env_path: /srv/app/.env, app_env_owner: ops, app_env_group: ops}
       hosts:

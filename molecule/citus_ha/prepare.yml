@@ -11,15 +11,9 @@
     molecule_project: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
     molecule_scenario: "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}"
   tasks:
-    - name: Publish a supported Patroni version for Debian 12
-      ansible.builtin.command:
-        argv: ["{{ ansible_playbook_python }}", tests/support/patroni_archive.py, "{{ molecule_scenario }}/inventory.yml"]
-        chdir: "{{ molecule_project }}"
-      changed_when: true
-
     - name: Provision one coordinator and one worker
       ansible.builtin.command:
-        argv: [ansible-playbook, "--inventory={{ molecule_scenario }}/without_ha.yml", playbooks/site.yml]
+        argv: [ansible-playbook, "--inventory={{ molecule_scenario }}/without_ha.yml", playbooks/citus.yml]
         chdir: "{{ molecule_project }}"
       changed_when: true
 

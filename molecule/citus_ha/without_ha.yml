@@ -3,6 +3,7 @@ all:
   vars:
     lab_network: citus-ha
     lab_subnet: 10.213.33.0/24
+    lab_suite: trixie
     cistern_firewall: true
   children:
     citus:
@@ -14,7 +15,10 @@ all:
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
         citus_password: 'throw-away#1\of$citus-ha {für} "dich"'
         citus_client_networks: [10.213.33.10/32, 10.213.33.1/32]
-        citus_config: {shared_buffers: 32MB}
+        citus_config: {shared_buffers: 32MB, shared_preload_libraries: [citus, pg_cron]}
+        citus_locale: en_US.UTF-8
+        citus_extensions:
+          - {name: pg_cron, package: "postgresql-{postgresql}-cron"}
       children:
         citus_coordinator:
           hosts:

@@ -47,7 +47,7 @@ def run_playbook(cluster, name, target=None):
 def convert(cluster):
     # Before the conversion, clients have the address of one coordinator.
     with citus_transfers.Transfers(citus_transfers.build_connection_options([cluster.nodes["coord1"]])) as load:
-        Playbook(INVENTORY).run()
+        Playbook(INVENTORY).run(name="site")
     return load
 
 
@@ -216,7 +216,7 @@ def run_events(names):
     elif "conversion" in names:
         results.append(measure(EVENTS["conversion"], cluster))
     else:
-        Playbook(INVENTORY).run()
+        Playbook(INVENTORY).run(name="site")
     others = [event for name, event in EVENTS.items() if name in names and name != "conversion"]
     if others and not node.value(f"SELECT count(*) AS n FROM pg_dist_placement WHERE groupid = {SPARE_WORKERS}"):
         print("Adding the second worker group ...", flush=True)

@@ -111,6 +111,13 @@ class Cluster:
         [standby] = [node for node in self.groups[group] if node not in primaries]
         return primaries[0], standby
 
+    def promote(self, *names):
+        """Make these members the primaries of their groups, without a playbook."""
+        for node in (self.nodes[name] for name in names):
+            if self.wait_until_redundant()[node.group] is not node:
+                run_patronictl(node, f"switchover --group {node.group} --candidate {node.name} --force")
+        assert set(names) <= {node.name for node in self.wait_until_redundant().values()}
+
     def list_patroni_members(self):
         """Return {name: {Group, Role, State, ...}} for the members that are registered in etcd."""
         members = json.loads(run_patronictl(self.groups[COORDINATORS][0], "list --format json"))

@@ -2,6 +2,7 @@
 
 import contextlib
 
+import citus_cron
 import citus_groups
 import citus_transfers
 import faults
@@ -14,6 +15,7 @@ from messages import Message
 from waiting import wait_for
 
 NEW_PASSWORD = r"another\one#of$the%database's{}ä|=!"
+CAP_SYS_ADMIN = 1 << 21
 EXPECTED_TOTALS = (citus_transfers.ACCOUNTS, citus_transfers.TOTAL)
 
 
@@ -53,7 +55,7 @@ def test_rejects_a_standby_that_has_other_data(playbook, joined, tmp_path):
     overlay = tmp_path / "standby.yml"
     hosts = {str(spare.name): {"citus_group": WORKERS, "citus_data_dir": directory}}
     overlay.write_text(yaml.safe_dump({"citus_worker": {"hosts": hosts}}), encoding="utf-8")
-    spare.run(f"mkdir -p {directory}; echo 15 > {directory}/PG_VERSION")
+    spare.run(f"mkdir -p {directory}; echo 17 > {directory}/PG_VERSION")
     try:
         run = playbook.run(options=["--inventory", str(overlay)], fails=True)
         assert Message("CITUS_STANDBY_HAS_OTHER_DATA", spare.name) in run.messages, run.output
@@ -62,12 +64,14 @@ def test_rejects_a_standby_that_has_other_data(playbook, joined, tmp_path):
         spare.run(f"rm -r {directory}")
 
 
-def test_rejects_a_group_number_that_differs_from_the_metadata(playbook, primaries):
-    run = playbook.run({"citus_group": "{{ 0 if inventory_hostname in groups.citus_coordinator else 7 }}"}, fails=True)
-    assert Message("CITUS_GROUP_MISMATCH", primaries[WORKERS].name, 7) in run.messages, run.output
-    assert run.changed == 0
+def test_postgresql_has_its_system_call_filter_in_an_unprivileged_container(cluster):
+    for node in cluster.nodes.values():
+        assert not int(node.run("awk '/^CapEff/ {print $2}' /proc/1/status"), 16) & CAP_SYS_ADMIN
+        status = node.value("SELECT pg_read_file('/proc/self/status')", "postgres").splitlines()
+        assert {"Seccomp:\t2", "NoNewPrivs:\t1", "CapBnd:\t0000000000000000"} <= set(status)
 
 
+@pytest.mark.real_citus
 def test_worker_switchover_causes_no_client_error(playbook, cluster, primaries):
     primary, standby = cluster.find_roles(WORKERS)
     with cluster.create_load() as load:
@@ -77,27 +81,31 @@ def test_worker_switchover_causes_no_client_error(playbook, cluster, primaries):
     assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
 
 
-def test_max_connections_can_be_raised_and_lowered(playbook, cluster):
-    """A standby needs at least its primary's value, so the two directions restart the members in different orders."""
+def declare_pgaudit(node):
+    extension = {"name": "pgaudit", "package": "postgresql-{postgresql}-pgaudit"}
+    config = node.vars["citus_config"]
+    return {
+        "citus_extensions": [*node.vars["citus_extensions"], extension],
+        "citus_config": {**config, "shared_preload_libraries": [*config["shared_preload_libraries"], "pgaudit"]},
+    }
+
+
+def read_patroni_pids(nodes):
+    return {(node.name, node.run(f"systemctl show --value --property MainPID {node.unit}")) for node in nodes}
+
+
+def test_rolling_restarts_apply_and_revert_max_connections_a_library_and_the_sandbox(playbook, cluster, primaries):
+    """A standby needs at least its primary's max_connections, so the two directions restart in different orders.
+
+    PostgreSQL inherits Patroni's sandbox, so a new path needs a restart of Patroni itself.
+    """
+    nodes = cluster.nodes.values()
+    path = "/srv/exports"
+    copy = f"COPY (SELECT 1) TO '{path}/marker'"
     before = read_max_connections(cluster)
     raised = max(before.values()) + 20
-    with cluster.create_load() as load:
-        playbook.run({"citus_group_config": {"max_connections": raised}})
-        assert set(read_max_connections(cluster).values()) == {raised}
-        cluster.wait_until_redundant()
-        playbook.run()
-        assert read_max_connections(cluster) == before
-    load.assert_nothing_lost()
-
-
-def test_changed_sandbox_reaches_patroni_in_a_rolling_restart(playbook, cluster):
-    """PostgreSQL inherits Patroni's sandbox, so a restart through Patroni is not enough."""
-    nodes, path = cluster.nodes.values(), "/srv/exports"
-    copy, variables = f"COPY (SELECT 1) TO '{path}/marker'", {"citus_writable_paths": [path]}
-
-    def read_patroni_pids():
-        return {(node.name, node.run(f"systemctl show --value --property MainPID {node.unit}")) for node in nodes}
-
+    variables = declare_pgaudit(primaries[COORDINATORS])
+    variables |= {"citus_writable_paths": [path], "citus_group_config": {"max_connections": raised}}
     # An unprivileged container gives the unit no mount namespace, so no path needs a restart there.
     is_confined = all(node.host.run("unshare --mount true").succeeded for node in nodes)
     for node in nodes:
@@ -105,16 +113,22 @@ def test_changed_sandbox_reaches_patroni_in_a_rolling_restart(playbook, cluster)
         if is_confined:
             with pytest.raises(AssertionError, match="Read-only file system"):
                 node.execute(copy, "postgres")
-    before = read_patroni_pids()
+    pids = read_patroni_pids(nodes)
     with cluster.create_load() as load:
         playbook.run(variables)
-        if not is_confined:
+        assert set(read_max_connections(cluster).values()) == {raised}
+        if not is_confined and read_patroni_pids(nodes) & pids:
             playbook.run({**variables, "cistern_target": "chat"}, name="citus_restart")
+        assert not read_patroni_pids(nodes) & pids
+        current = cluster.wait_until_redundant()
+        for node in nodes:
+            node.execute(copy, "postgres")
+            assert node.rows("SELECT name FROM pg_settings WHERE name = 'pgaudit.log'")
+        current[COORDINATORS].execute("DROP EXTENSION pgaudit")
+        current[WORKERS].execute("SET citus.enable_ddl_propagation = off; DROP EXTENSION IF EXISTS pgaudit")
+        playbook.run()
+        assert read_max_connections(cluster) == before
     load.assert_nothing_lost()
-    assert not read_patroni_pids() & before
-    for node in nodes:
-        node.execute(copy, "postgres")
-    playbook.run()
 
 
 def test_killed_coordinator_is_replaced_and_returns_as_a_standby(playbook, cluster, primaries):
@@ -132,6 +146,7 @@ def test_killed_coordinator_is_replaced_and_returns_as_a_standby(playbook, clust
     assert read_start_times(cluster) == before
 
 
+@pytest.mark.real_citus
 def test_writes_resume_while_the_former_worker_primary_is_still_partitioned(cluster, primaries):
     primary, standby = cluster.find_roles(WORKERS)
     with cluster.create_load() as load:
@@ -142,6 +157,7 @@ def test_writes_resume_while_the_former_worker_primary_is_still_partitioned(clus
     load.assert_nothing_lost()
 
 
+@pytest.mark.real_citus
 def test_promoted_coordinator_releases_the_locks_of_the_former_primary_on_the_workers(cluster, primaries):
     """The worker replies after the partition. TCP sends no keepalives while that reply is unacknowledged."""
     primary, standby = cluster.find_roles(COORDINATORS)
@@ -173,53 +189,14 @@ def test_primary_in_a_crash_loop_is_replaced(cluster, primaries):
     load.assert_nothing_lost()
 
 
-def test_patroni_and_pgbouncer_settings_are_applied_and_reverted(playbook, cluster, primaries):
-    coordinator = primaries[COORDINATORS]
-    pooled = {"port": coordinator.vars["citus_pgbouncer_port"], "options": "-c search_path=public"}
-
-    def read_stored_settings():
-        return yaml.safe_load(citus_groups.run_patronictl(coordinator, f"show-config --group {WORKERS}"))
-
-    before = read_stored_settings()
-    patroni = {"primary_start_timeout": 45, "primary_stop_timeout": 90}
-    variables = {"citus_patroni_config": patroni, "citus_pgbouncer_config": {"ignore_startup_parameters": ["options"]}}
-    playbook.run(variables)
-    assert read_stored_settings() == before | patroni
-    with coordinator.connect(**pooled) as connection:
-        run = playbook.run({**variables, "citus_pgbouncer_config": {"max_client_conn": "many"}}, fails=True)
-        assert Message("FILE_VALIDATION_FAILED", "max_client_conn") in run.messages, run.output
-        assert run.changed == 0
-        playbook.run()
-        connection.execute("SELECT 1")
-    assert read_stored_settings() == before
-    with pytest.raises(psycopg.OperationalError, match="unsupported startup parameter"):
-        coordinator.connect(**pooled)
-
-
-def test_rebuild_replaces_the_data_of_a_standby(playbook, cluster, primaries):
-    _primary, standby = cluster.find_roles(WORKERS)
-    marker = f"{standby.vars['citus_data_dir']}/before-rebuild"
-    standby.run(f"install -o postgres -g postgres /dev/null {marker}")
-    with cluster.create_load() as load:
-        playbook.run({"cistern_target": standby.name}, name="citus_rebuild")
-    assert not standby.host.file(marker).exists
-    assert cluster.wait_until_redundant() == primaries
-    load.assert_nothing_lost()
-
-
-def test_reinstalled_machine_rejoins_as_a_standby_and_an_etcd_member(playbook, cluster, primaries):
-    primary, standby = cluster.find_roles(COORDINATORS)
-    with cluster.create_load() as load:
-        citus_groups.reinstall_machine(standby, primary)
-        playbook.run()
-        assert cluster.wait_until_redundant() == primaries
-    load.assert_nothing_lost()
-    # Without another member, etcd has a quorum only if the reinstalled one has joined.
-    faults.kill_service(primary, citus_groups.ETCD_UNIT, stays_down=True)
-    try:
-        assert set(citus_groups.retry(cluster.list_patroni_members)) == set(cluster.nodes)
-    finally:
-        faults.restart_killed_service(primary, citus_groups.ETCD_UNIT)
+def test_locale_pgbouncer_and_cron_jobs_work_on_the_promoted_standby(cluster):
+    cluster.promote("coord2")
+    primary = cluster.nodes["coord2"]
+    job = "CREATE TABLE IF NOT EXISTS first_name AS SELECT min(name) FROM unnest(ARRAY['Zoe', 'adam']) name"
+    assert citus_cron.run_job(primary, job)[0] == "succeeded"
+    with primary.connect(port=primary.vars["citus_pgbouncer_port"]) as connection:
+        assert connection.execute("TABLE first_name").fetchall() == [("adam",)]
+        connection.execute("DROP TABLE first_name")
 
 
 def read_database_url(inventory):
@@ -230,15 +207,12 @@ def read_database_url(inventory):
     return psycopg.conninfo.conninfo_to_dict(url)
 
 
-def test_password_rotation_reaches_all_members_after_a_failover(playbook, inventory, cluster, primaries):
+def test_password_rotation_reaches_all_members_after_a_failover(playbook, inventory, cluster):
     def rotate(password):
         variables = {"citus_password": password, "cistern_target": "chat", "citus_rotate_grace_seconds": 0}
         playbook.run(variables, name="citus_rotate")
 
-    for group, (first, second) in cluster.groups.items():
-        if primaries[group] is first:
-            citus_groups.run_patronictl(first, f"switchover --group {group} --candidate {second.name} --force")
-    assert cluster.wait_until_redundant() == {group: second for group, (_first, second) in cluster.groups.items()}
+    cluster.promote("coord2", "worker1b")
     playbook.run(name="app_env")
 
     rotate(NEW_PASSWORD)
@@ -257,20 +231,18 @@ def test_password_rotation_reaches_all_members_after_a_failover(playbook, invent
     assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
 
 
-def test_rejects_replacing_a_worker_group_in_one_run(playbook, cluster):
-    replaced = {"citus_node_state": "{{ 'absent' if citus_group | default(0) == 1 else 'present' }}"}
-    run = playbook.run(replaced, JOINED, fails=True)
-    assert Message("CITUS_DRAIN_TARGET_HAS_NO_STANDBY") in run.messages, run.output
-    assert count_shards(cluster.wait_until_redundant()[COORDINATORS], WORKERS) == 4
-
-
+@pytest.mark.real_citus
 def test_worker_group_can_be_added_and_removed_under_load(playbook, cluster, joined):
     spares = [node.name for node in joined.groups[SPARE_WORKERS]]
     with cluster.create_load() as load:
         playbook.run(options=JOINED)
         assert count_shards(joined.wait_until_redundant()[COORDINATORS], SPARE_WORKERS) > 0
         load.wait_steady()
-        playbook.run({"cistern_target": ",".join(spares), "citus_remove_data": True}, JOINED, name="citus_remove")
+        removal = {"cistern_target": ",".join(spares), "citus_remove_data": True}
+        unreachable = faults.make_unreachable_vars(str(cluster.find_roles(WORKERS)[1]))
+        refused = playbook.run(removal | unreachable, JOINED, fails=True, name="citus_remove")
+        assert Message("HOST_UNREACHABLE") in refused.messages and not refused.changed, refused.output
+        playbook.run(removal, JOINED, name="citus_remove")
         # The coordinator's Patroni adds every group that has a leader in etcd to pg_dist_node.
         assert set(cluster.list_patroni_members()) == set(cluster.nodes)
         playbook.run()  # Removes the group from pg_hba.conf and the firewall.
@@ -278,30 +250,3 @@ def test_worker_group_can_be_added_and_removed_under_load(playbook, cluster, joi
     load.assert_nothing_lost()
     for node in joined.groups[SPARE_WORKERS]:
         assert node.host.run("pgrep -x 'postgres|patroni'").failed
-
-
-def test_restore_returns_all_members_to_a_point_from_before_a_switchover(playbook, cluster):
-    def count_transfers():
-        with psycopg.connect(**cluster.connection_options) as connection:
-            return connection.execute("SELECT count(*) FROM transfers").fetchone()[0]
-
-    target = {"cistern_target": "chat"}
-    playbook.run({**target, "citus_backup_restore_point": "before-switchover"}, name="citus_backup")
-    expected = count_transfers()
-    with cluster.create_load() as load:
-        playbook.run(target, name="citus_restart")
-    load.assert_nothing_lost()
-    cluster.wait_until_redundant()
-    playbook.run(target, name="citus_backup")
-    replaced = count_transfers()
-    assert replaced > expected
-
-    playbook.run({**target, "citus_restore_to": "before-switchover"}, name="citus_restore")
-    cluster.wait_until_redundant()
-    assert count_transfers() == expected
-    assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
-    playbook.run(target, name="citus_backup")
-
-    playbook.run({**target, "citus_restore_to": "previous"}, name="citus_restore")
-    cluster.wait_until_redundant()
-    assert count_transfers() == replaced

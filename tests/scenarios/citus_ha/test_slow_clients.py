@@ -2,8 +2,6 @@
 
 import concurrent.futures
 import contextlib
-import os
-import subprocess
 import time
 
 import psycopg
@@ -29,15 +27,11 @@ def tables(primaries):
 
 
 def dump_slowly(options):
-    """Return the number of rows that pg_dump has written to a reader that pauses."""
-    conninfo = {name: value for name, value in options.items() if name not in ("password", "autocommit")}
-    command = ["pg_dump", "--data-only", "--table=dumped", psycopg.conninfo.make_conninfo(**conninfo)]
-    with subprocess.Popen(
-        command, stdout=subprocess.PIPE, env={**os.environ, "PGPASSWORD": options["password"]}
-    ) as dump:
-        start = dump.stdout.read(100 * WIDTH)
+    """Read a table as pg_dump does, with a pause, and count its rows. The controller's pg_dump may be too old."""
+    with psycopg.connect(**options) as connection, connection.cursor().copy("COPY dumped TO STDOUT") as copy:
+        start = bytes(copy.read())
         time.sleep(PAUSE_SECONDS)
-        return (start + dump.stdout.read()).count(b"x" * WIDTH)
+        return (start + b"".join(copy)).count(b"x" * WIDTH)
 
 
 def copy_rows(options, table):
@@ -49,6 +43,7 @@ def copy_rows(options, table):
 
 
 @pytest.mark.usefixtures("tables")
+@pytest.mark.real_citus
 def test_paused_dump_and_blocked_copy_finish_directly_and_through_pgbouncer(primaries):
     coordinator, worker = primaries[COORDINATORS], primaries[WORKERS]
     shard = worker.value(

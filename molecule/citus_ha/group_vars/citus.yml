@@ -1,0 +1,6 @@
+# Unlike lab/citus.yml, this selects the PostgreSQL version of each host's Debian release.
+citus_database: chat
+citus_user: chat_app
+citus_version: "{{ lookup('env', 'CITUS_TEST_VERSION') or '13.2' }}"
+postgresql_version: "{{ '17' if lab_suite == 'trixie' else '15' }}"
+postgresql_package_source: distribution

@@ -1,1 +1,0 @@
-../../../lab/citus.yml
