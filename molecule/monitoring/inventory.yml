@@ -1,5 +1,4 @@
-# Three Redis instances with Sentinel, two Citus nodes and a monitoring host, which also has the application's .env file and serves the Citus
-# packages.
+# Three Redis instances with Sentinel, two Citus nodes and a monitoring host, which serves the Citus packages. Two hosts run the example application.
 all:
   vars:
     cistern_monitoring: true
@@ -20,15 +19,18 @@ all:
             redis_sentinel_config: {down-after-milliseconds: 1500, failover-timeout: 10000}
             # A local repository on each machine, which causes a warning. The tests start the jobs.
             redis_backup: {repository: /srv/backup/cache, password: throw-away-4-of-molecule, schedule: yearly, verify: yearly}
-            cache_families:
-              user_profile: {key: 'user_profile:{user_id}', type: string, ttl: 1800}
-              message: {key: 'message:{message_id}', type: string, ttl: 300}
+            redis_users: [{name: chat, cache: true, rules: +eval, password: 'throw-away#5 of "the" chat'}]
+            chat_policy: "{{ lookup('ansible.builtin.file', inventory_dir ~ '/group_vars/chat_cache.yml') | from_yaml }}"
+            cache_ttls: "{{ chat_policy.cache_ttls }}"
+            cache_events: "{{ chat_policy.cache_events }}"
+            cache_families: "{{ chat_policy.cache_families | combine(warmed_families) }}"
+            warmed_families:
               # The tests create this table and its reader.
               country:
                 key: "country:{code}"
                 type: string
                 ttl: 1800
-                warm: {sql: "SELECT code, row_to_json(c) AS value FROM countries c ORDER BY code", after: [failover]}
+                warm: {sql: "SELECT code, row_to_json(c) AS value FROM nations c ORDER BY code", after: [failover]}
             cache_warm_database: {user: cache_reader}
             cache_warm_password: throw-away 6 of molecule
           hosts:
@@ -46,6 +48,13 @@ all:
         citus_client_networks: [10.213.9.0/24]
         citus_hba: [{database: chat, user: cache_reader, address: 10.213.9.0/24}]
         citus_ca_dir: "{{ inventory_dir }}/../../lab/.state/citus-ca-monitoring"
+        citus_tables:
+          countries: {type: reference}
+          users: {column: user_id, shard_count: 4}
+          unread_counters: {column: user_id, colocate_with: users}
+          conversations: {column: conversation_id, colocate_with: conversation, shard_count: 4}
+          conversation_members: {column: conversation_id, colocate_with: conversation}
+          messages: {column: conversation_id, colocate_with: conversation}
         # A local repository on each node. The tests start the jobs.
         citus_backup:
           repository: {path: /srv/backup/citus}
@@ -78,6 +87,13 @@ all:
       hosts:
         watch1:
     app:
-      vars: {app_env_deployment: cache, app_env_path: /srv/app/.env, app_env_owner: ops, app_env_group: ops}
+      vars:
+        app_example: true
+        app_env_redis_user: chat
+        app_env_owner: chat
+        app_env_group: chat
+        app_env_restart: chat.service
+        app_env: {SESSION_KEY: 'throw-away#4\of "the" $example'}
       hosts:
         watch1:
+        redis3:

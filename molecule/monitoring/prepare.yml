@@ -3,4 +3,4 @@
 
 - name: Set a restrictive umask on some machines
   ansible.builtin.import_playbook: ../shared/harden.yml
-  vars: {hardened: "redis3:worker1:watch1:app2"}
+  vars: {hardened: "redis3:worker1:watch1"}

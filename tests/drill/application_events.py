@@ -61,6 +61,7 @@ class Platform(SentinelDeployment):
 
     def __init__(self, inventory, playbook):
         super().__init__(inventory, playbook)
+        playbook.all = "app"
         found = read_host_vars(inventory, "app", "app_example", ["app_"])
         self.urls = [f"http://{each['ansible_host']}:{each['app_example_port']}" for each in found.values()]
         self.database = nodes.get_coordinator(nodes.read_nodes(inventory))

@@ -55,7 +55,9 @@ class Drill:
 DRILLS = {
     "sentinel": Drill(SentinelDeployment, "redis_sentinel", sentinel_events.EVENTS),
     "cluster": Drill(Cluster, "redis_cluster", cluster_events.EVENTS),
-    "application": Drill(application_events.Platform, "app", application_events.EVENTS),
+    "application": Drill(
+        application_events.Platform, "monitoring", application_events.EVENTS, inventory="application.yml"
+    ),
     "security": Drill(
         security_events.SecuredSentinel, "redis_sentinel", security_events.EVENTS, result_class=report.TransitionResult
     ),

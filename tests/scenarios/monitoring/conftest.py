@@ -60,10 +60,8 @@ def primary(all_instances):
 
 
 @pytest.fixture(scope="session")
-def app_env(playbook):
-    """Write the application's .env on watch1 and return its path."""
-    playbook.run(name="app_env")
-    return "/srv/app/.env"
+def app_machines(machines):
+    return [machines["watch1"], machines["redis3"]]
 
 
 @pytest.fixture(scope="session")
@@ -92,9 +90,9 @@ def country_count(inventory, coordinator):
     """Create the table that warms the cache after every failover, and return its number of rows."""
     password = read_host_vars(inventory, "redis", "cache", ("cache_warm_password",))["redis1"]["cache_warm_password"]
     if not coordinator.value("SELECT count(*) FROM pg_roles WHERE rolname = 'cache_reader'"):
-        coordinator.execute("CREATE TABLE countries (code text PRIMARY KEY, name text)")
-        coordinator.execute("SELECT create_distributed_table('countries', 'code')")
-        coordinator.execute("INSERT INTO countries SELECT 'c' || n, 'country ' || n FROM generate_series(1, 300) n")
+        coordinator.execute("CREATE TABLE nations (code text PRIMARY KEY, name text)")
+        coordinator.execute("SELECT create_distributed_table('nations', 'code')")
+        coordinator.execute("INSERT INTO nations SELECT 'c' || n, 'country ' || n FROM generate_series(1, 300) n")
         coordinator.execute(f"CREATE ROLE cache_reader LOGIN PASSWORD '{password}' IN ROLE pg_read_all_data")
     return 300
 

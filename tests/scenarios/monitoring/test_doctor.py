@@ -13,7 +13,8 @@ import instances
 import pytest
 from waiting import wait_for
 
-pytestmark = pytest.mark.usefixtures("app_env", "primary")
+pytestmark = pytest.mark.usefixtures("primary")
+APP_ENV = "/srv/app/.env"
 WRONG_PASSWORD = "an-incorrect-password"
 CLOCK_HOOK = "/usr/lib/python3/dist-packages/zz-clock.pth"
 
@@ -57,19 +58,19 @@ def break_config_file(cleanup, instance):
     instance.run(f"echo 'requirepass \"{WRONG_PASSWORD}' >> {instance.conf}")
 
 
-def read_state(hosts, app_env):
+def read_state(hosts):
     """Return the files and processes that the doctor must not change."""
     command = (
-        f"md5sum /etc/redis/*.conf {app_env} 2> /dev/null;"
+        f"md5sum /etc/redis/*.conf {APP_ENV} 2> /dev/null;"
         " systemctl show --property MainPID redis-server redis-sentinel;"
         " ls -A /tmp /run /var/lib/redis | grep -v systemd-private-"  # Timers create and remove these.
     )
     return {each.name: each.host.run(command).stdout for each in hosts}
 
 
-def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_instances, prometheus_host, app_env):
+def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_instances, prometheus_host):
     hosts = [*all_instances.values(), prometheus_host]
-    before = read_state(hosts, app_env)
+    before = read_state(hosts)
     found = diagnose()
     assert found.code == 0 and found.critical == set(), found.output
     # Whether the distribution's packages are patched is outside the collection's control.
@@ -77,10 +78,7 @@ def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_in
     expected = {"REDIS_SECURITY_UPDATE_AVAILABLE", "MONITORING_EXPORTER_EXPOSED"}
     assert {name for name, _host in found.of("warning")} <= expected, found.output
     assert found.document["hosts"][prometheus_host.name] == "inspected"
-    checked = diagnose(["--check"], doctor_strict=True)
-    assert checked.code == (2 if found.of("warning") else 0)
-    assert checked.document["findings"] == found.document["findings"]
-    assert read_state(hosts, app_env) == before
+    assert read_state(hosts) == before
 
 
 def test_clock_skew_and_a_pending_restart_fail_the_doctor_playbook_only_in_strict_mode(diagnose, replicas, cleanup):
@@ -91,8 +89,8 @@ def test_clock_skew_and_a_pending_restart_fail_the_doctor_playbook_only_in_stric
     # Replace the binary as apt does.
     upgraded.run("f=$(readlink -f /usr/bin/redis-server); cp -a $f $f.new; mv $f.new $f")
     cleanup.callback(upgraded.run, "systemctl restart redis-server redis-sentinel")
-    for strict, exit_code in ((False, 0), (True, 2)):
-        found = diagnose(doctor_strict=strict)
+    for options, strict, exit_code in (([], False, 0), (["--check"], True, 2)):
+        found = diagnose(options, doctor_strict=strict)
         assert found.code == exit_code and found.critical == set(), found.output
         assert ("[DOCTOR_CHECK_FAILED]" in found.output) is strict
         assert {host for name, host in found.of("warning") if name == "CLOCK_DIFFERS"} == {skewed.name}
@@ -100,14 +98,14 @@ def test_clock_skew_and_a_pending_restart_fail_the_doctor_playbook_only_in_stric
 
 
 def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_working_fixes(
-    diagnose, replicas, coordinator, prometheus_host, app_env, cleanup
+    diagnose, replicas, coordinator, prometheus_host, app_machines, cleanup
 ):
     stopped, misconfigured = replicas
     stopped.run("systemctl stop redis-server")
     cleanup.callback(stopped.run, "systemctl start redis-server")
     break_config_file(cleanup, misconfigured)
-    preserve_file(cleanup, prometheus_host, app_env)
-    prometheus_host.run(f"sed -i 's/^REDIS_PASSWORD=.*/REDIS_PASSWORD={WRONG_PASSWORD}/' {app_env}")
+    preserve_file(cleanup, prometheus_host, APP_ENV)
+    prometheus_host.run(f"sed -i 's/^REDIS_PASSWORD=.*/REDIS_PASSWORD={WRONG_PASSWORD}/' {APP_ENV}")
     certificate, key = (coordinator.value(f"SELECT current_setting('ssl_{each}_file')") for each in ("cert", "key"))
     with contextlib.ExitStack() as restore:
         reload = f"systemctl reload {coordinator.unit}"
@@ -123,7 +121,7 @@ def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_wo
         ("REDIS_CONF_BROKEN", misconfigured.name),
         ("ENV_PASSWORD_REFUSED", prometheus_host.name),
         ("CERTIFICATE_EXPIRED", coordinator.name),
-        ("ENV_DATABASE_CERTIFICATE", prometheus_host.name),
+        *(("ENV_DATABASE_CERTIFICATE", each.name) for each in app_machines),
     }
 
     command = found.get_fix("REDIS_STOPPED", stopped.name)
@@ -131,7 +129,7 @@ def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_wo
     stopped.run(command)
     assert wait_for(stopped.role, 60) == "slave"
     subprocess.run(found.get_fix("ENV_DIFFERS", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
-    prometheus_host.run(f"cmp {app_env} /root/original")
+    prometheus_host.run(f"cmp {APP_ENV} /root/original")
 
 
 def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
@@ -163,6 +161,7 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
 
 
 def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas, machines, cleanup):
+    # The first replica is never redis3, whose application would lose the primary too.
     isolated, other = replicas
     frozen = machines["worker1"]
     faults.partition_host(isolated, [primary, other])

@@ -17,11 +17,17 @@ UNSUPPORTED_COMMANDS = {
 }
 # These commands search for symptoms, so they may exit with a nonzero status on a healthy host.
 MAY_FIND_NOTHING = re.compile(r"\bgrep\b|--grep|systemctl status .* 2> /dev/null")
+# Omits the doctor, which test_doctor.py runs, and each command that another one repeats with more options.
+DISTINCT_PLAYBOOKS = [
+    command
+    for command in PLAYBOOKS
+    if not command.endswith(".doctor") and not any(other.startswith(f"{command} ") for other in PLAYBOOKS)
+]
 
 
 @pytest.fixture(scope="module", autouse=True)
-def sample_data(app_env, all_instances, ensure_redis_backups):
-    """Provide keys, backups and the application's .env for the commands to inspect."""
+def sample_data(all_instances, ensure_redis_backups):
+    """Provide keys and backups for the commands to inspect."""
     [primary] = instances.list_primaries(all_instances)
     primary.redis().mset({f"user_profile:{number}": "x" for number in range(20)})
     ensure_redis_backups()
@@ -54,17 +60,13 @@ def test_runbook_command_succeeds_on_its_host(hosts, prometheus_host, command):
     assert done.returncode in allowed_exit_codes and not done.stderr.strip(), f"{page}: {done}"
 
 
-@pytest.mark.parametrize("command", PLAYBOOKS)
+@pytest.mark.parametrize("command", DISTINCT_PLAYBOOKS)
 def test_playbook_commands_in_runbooks_succeed(inventory, command, tmp_path):
     arguments = shlex.split(
         command.replace("inventories/<environment>", inventory)
         .replace("<deployment>", "cache")
         .replace("<database>", "chat")
     )
-    # On an overloaded machine, the doctor correctly reports a server that is too slow to respond.
-    for _attempt in range(3 if "cistern.core.doctor" in command else 1):
-        play = plays.Play([*arguments[1:], "-e", f"cache_report_dir={tmp_path}"])
-        output = play.communicate(timeout=300)[0]
-        if play.returncode == 0:
-            break
+    play = plays.Play([*arguments[1:], "-e", f"cache_report_dir={tmp_path}"])
+    output = play.communicate(timeout=300)[0]
     assert play.returncode == 0, output

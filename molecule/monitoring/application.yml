@@ -1,4 +1,4 @@
-# Three Redis instances with Sentinel, two Citus nodes and the example application on two hosts, one of which serves the Citus packages.
+# The hosts of tests/drill/application_events.py: Sentinel, two Citus nodes and the example application, without the CPU load of monitoring.
 all:
   vars:
     lab_network: app
