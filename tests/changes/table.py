@@ -359,7 +359,7 @@ UNTESTED = {
         "redis_tls_port", "redis_sentinel_tls_port", "citus_ca_dir", "citus_ca_certificate", "citus_ca_key",
         "citus_ca_passphrase",
     ),
-    "needs a Prometheus, node exporter or etcd that Cistern did not install; see monitoring_external": (
+    "needs a Prometheus, node exporter or etcd that Cistern did not install; see shared_machines": (
         "monitoring_manage_node_exporter", "monitoring_external_addresses", "monitoring_external_dir",
         "citus_etcd_endpoints",
     ),

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compare a rolling reboot with planned switchovers under writes, on the hosts of molecule/reboot.
+"""Compare a rolling reboot with planned switchovers under writes, on the hosts of molecule/shared_machines.
 
 A run of both events updates docs/concepts/reliability.md. Exits with status 1 if an event misses a limit.
 """
@@ -83,7 +83,7 @@ def run_events(names):
 
 
 def run_molecule(command):
-    subprocess.run([sys.executable, "-m", "molecule", command, "--scenario-name", "reboot"], cwd=ROOT, check=True)
+    subprocess.run([sys.executable, "-m", "molecule", command, "-s", "shared_machines"], cwd=ROOT, check=True)
 
 
 def main():

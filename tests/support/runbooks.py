@@ -19,7 +19,7 @@ def collect_commands() -> dict[str, list[str]]:
 
 RUNBOOKS_BY_COMMAND = collect_commands()
 PLAYBOOKS = [command for command in RUNBOOKS_BY_COMMAND if command.startswith("ansible-playbook ")]
-# The scenario monitoring_external has these services, and the scenario monitoring runs all other commands.
+# The scenario shared_machines has these services, and the scenario monitoring runs all other commands.
 HA_COMMANDS = [command for command in RUNBOOKS_BY_COMMAND if re.search("patroni|etcd|-proxy", command)]
 HOST_COMMANDS = [command for command in RUNBOOKS_BY_COMMAND if command not in PLAYBOOKS + HA_COMMANDS]
 

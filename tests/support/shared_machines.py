@@ -1,4 +1,4 @@
-"""The machines of molecule/reboot: control their boots, and write to Redis and Citus."""
+"""The machines of molecule/shared_machines: control their boots, and write to Redis and Citus."""
 
 import contextlib
 import shlex
@@ -9,7 +9,7 @@ import faults
 import instances
 from load import Load
 
-INVENTORY = str(instances.ROOT / "molecule/reboot/inventory.yml")
+INVENTORY = str(instances.ROOT / "molecule/shared_machines/inventory.yml")
 # A machine does not finish booting while this file exists.
 HANG_FILE = "/etc/hang-at-boot"
 # A container boots within a second. A real machine is away for longer than Sentinel's and Patroni's timeouts.
@@ -36,7 +36,7 @@ class Machines:
             self.run(name, f"echo {shlex.quote(SLOW_BOOT_UNIT)} > /etc/systemd/system/slow-boot.service")
             self.run(name, "systemctl enable slow-boot")
         coordinator = self.citus.wait_until_redundant()[citus_groups.COORDINATORS]
-        if not coordinator.value("SELECT count(*) AS n FROM pg_dist_partition"):
+        if not coordinator.value("SELECT count(*) AS n FROM pg_tables WHERE tablename = 'transfers'"):
             citus_transfers.main(INVENTORY)
 
     def run(self, name, command):
@@ -54,13 +54,15 @@ class Machines:
     @contextlib.contextmanager
     def write(self):
         """Yield the running (Load, Transfers)."""
-        variables = self.redis["node1"].vars
+        first = self.redis["node1"]
         load = Load(
             sentinels=[(each.address, each.sentinel_port) for each in self.redis.values()],
-            name=variables["redis_deployment"],
-            password=variables["redis_password"],
-            sentinel_password=variables["redis_sentinel_password"],
+            name=first.vars["redis_deployment"],
+            password=first.vars["redis_password"],
+            sentinel_password=first.vars["redis_sentinel_password"],
             rate=80,
+            ca=first.ca,
+            shown=first.shown(),
         )
         with load, self.citus.create_load() as transfers:
             load.wait_steady()

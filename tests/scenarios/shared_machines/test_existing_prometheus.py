@@ -19,8 +19,9 @@ CONFIG = "/etc/prometheus/prometheus.yml"
 OURS = 'cistern_environment="production"'
 ALL = ("node1", "node2", "node3")
 TARGETS = {
-    **dict.fromkeys(("node", "redis", "sentinel", "etcd"), ALL),
-    **dict.fromkeys(("postgresql", "patroni"), ALL[:2]),
+    **dict.fromkeys(("node", "redis", "sentinel", "etcd", "postgresql"), ALL),
+    # The exporter scrapes one PostgreSQL server per machine, but each Patroni is a target.
+    "patroni": [*ALL, "worker2"],
     "proxy": ["node3"],
 }
 # Exits with 0 if the server at host:port keeps a connection from the source address open.
@@ -40,7 +41,9 @@ def machines(inventory):
 def server(inventory):
     found = monitoring.Machine("watch1", read_host_vars(inventory, "archive", "monitoring", ("monitoring_",))["watch1"])
     found.groups["monitoring"] = ["watch1"]
-    return found
+    yield found
+    # Scrapes would take CPU time from the reboot tests.
+    found.run("systemctl stop prometheus")
 
 
 @pytest.fixture(scope="module")
@@ -66,7 +69,7 @@ def test_all_targets_are_up(server, directory):
     # The package's own jobs. This host has no node exporter.
     expected |= {("prometheus", "localhost:9090"): "up", ("node", "localhost:9100"): "down"}
     wait_for(lambda: server.targets() == expected, 180)
-    wait_for(lambda: len(server.query("redis_up == 1 or pg_up == 1")) == 8, 60)
+    wait_for(lambda: len(server.query("redis_up == 1 or pg_up == 1")) == 9, 60)
 
 
 def test_own_node_exporter_is_unchanged_and_serves_the_metrics_of_jobs(server, machines):

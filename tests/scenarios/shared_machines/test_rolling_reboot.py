@@ -41,7 +41,8 @@ def test_forced_run_stops_at_a_machine_that_hangs_and_a_rerun_continues(machines
     assert load.verify() == []
     transfers.assert_nothing_lost()
     # The next forced run starts again.
-    assert len(re.findall(r"\d\. \w+ node\d", playbook.check(FORCE, name="reboot").output)) == 3
+    for name in boots:
+        machines.run(name, "test ! -e /var/lib/cistern-reboot")
 
 
 def test_limit_selects_a_whole_machine_and_the_lock_survives_its_reboot(machines, playbook):
