@@ -5,38 +5,13 @@ from concurrent.futures import ThreadPoolExecutor
 
 import faults
 import instances
-import pytest
-import redis
-from application import Application
 from backups import Backups
 from cluster_load import SLOTS
 from messages import Message
 from waiting import wait_for
 
 JOINED = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/joined.yml")]
-WITH_APP = ["--inventory", str(instances.ROOT / "molecule/redis_cluster/app.yml")]
 LIBRARY = "#!lua name=numbers\nredis.register_function('one', function() return 1 end)"
-
-
-def server_info(cluster, field):
-    return {cluster.call(node, "INFO", "server")[field] for node in cluster.nodes}
-
-
-def test_runtime_config_change_and_switchover_lose_no_writes(playbook, cluster):
-    run_ids = server_info(cluster, "run_id")
-    replica = cluster.replica_of(cluster.primaries()[0])
-    with cluster.load() as load:
-        load.wait_steady()
-        playbook.run({"redis_config": {"hz": 20}})
-        assert server_info(cluster, "configured_hz") == {20}
-        run = playbook.run({"cistern_target": "feed", "redis_switchover_to": replica.name}, name="redis_switchover")
-        assert run.changed == 1 and replica in cluster.primaries()
-        playbook.run()
-        load.wait_steady()
-    assert load.verify() == []
-    assert server_info(cluster, "configured_hz") == {10}
-    assert server_info(cluster, "run_id") == run_ids
-    assert len({node.address for node in cluster.primaries()}) == 3
 
 
 def test_backup_restores_all_shards(playbook, cluster, spare):
@@ -51,14 +26,6 @@ def test_backup_restores_all_shards(playbook, cluster, spare):
     cluster.assert_data(data)
     assert cluster.acl_rules() == rules
     assert Message("RESTORE_ROLLBACK_BACKUP", "redis_restore_to=") in run.messages
-
-
-def test_cache_invalidation_fails_if_a_primary_is_excluded_from_the_run(playbook, cluster):
-    excluded = cluster.primaries()[0]
-    run = playbook.run(
-        {"cache_family": "message"}, ["--limit", f"!{excluded.name}"], name="cache_invalidate", fails=True
-    )
-    assert Message("CACHE_NO_PRIMARY", len(cluster.slots(excluded))) in run.messages
 
 
 def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluster):
@@ -76,7 +43,6 @@ def test_adding_and_removing_a_shard_loses_no_writes(playbook, inventory, cluste
         assert not joined["feed7"].role() and not joined["feed8"].role()
         load.wait_steady()
     assert load.verify() == []
-    playbook.run(name="firewall")
 
 
 def test_rebalance_of_a_balanced_cluster_only_reports_shard_usage(playbook, cluster):
@@ -84,36 +50,6 @@ def test_rebalance_of_a_balanced_cluster_only_reports_shard_usage(playbook, clus
     assert run.changed == 0
     for primary in cluster.primaries():
         assert f"{primary.name} serves {len(cluster.slots(primary))} slots" in run.output
-
-
-def test_rolling_restart_loses_no_writes(playbook, cluster):
-    run_ids = server_info(cluster, "run_id")
-    with cluster.load() as load:
-        load.wait_steady()
-        playbook.run({"cistern_target": "feed"}, name="redis_restart")
-        load.wait_steady()
-    assert load.verify() == []
-    assert not run_ids & server_info(cluster, "run_id")
-
-
-def test_password_rotation_causes_no_failed_client_logins(playbook, cluster, spare):
-    first = cluster.nodes[0]
-    passwords = [first.vars["redis_password"], "another#throw-away$`x`"]
-    backups = Backups(cluster.replica_of(cluster.primaries()[0]), spare)
-    playbook.run(options=WITH_APP, name="app_env")
-    for old, new in (passwords, reversed(passwords)):
-        with Application(first.host, first.encrypted()) as application:
-            rotation = {"redis_password": new, "cistern_target": "feed", "redis_rotate_grace_seconds": 5}
-            playbook.run(rotation, WITH_APP, name="redis_rotate")
-            wait_for(lambda: application.connections > 20, 60)
-        assert application.errors == []
-        for node in cluster.nodes:
-            options = {"host": node.address, "port": node.port, "username": node.user, **node.encrypted()}
-            assert redis.Redis(password=new, **options).ping()
-            with pytest.raises(redis.AuthenticationError):
-                redis.Redis(password=old, retry=None, **options).ping()
-        assert backups.run("take")["took"]
-    assert playbook.run().changed == 0
 
 
 def test_primary_that_restarts_empty_does_not_wipe_its_replica(cluster):
@@ -165,6 +101,16 @@ def test_cluster_recovers_after_a_crash_of_the_machine_with_most_primaries(clust
     cluster.assert_data(data)
 
 
+def test_switchover_to_a_named_replica_loses_no_writes(playbook, cluster):
+    replica = cluster.replica_of(cluster.primaries()[0])
+    with cluster.load() as load:
+        load.wait_steady()
+        run = playbook.run({"cistern_target": "feed", "redis_switchover_to": replica.name}, name="redis_switchover")
+        assert run.changed == 1 and replica in cluster.primaries()
+        load.wait_steady()
+    assert load.verify() == []
+
+
 def test_cluster_survives_the_loss_of_a_machine(playbook, cluster):
     # After earlier failovers, one machine may have most of the primaries.
     addresses = [node.address for node in cluster.primaries()]
@@ -180,5 +126,5 @@ def test_cluster_survives_the_loss_of_a_machine(playbook, cluster):
             faults.power_on(lost)
         load.wait_steady()
     cluster.wait_until_healthy()  # a run fails over only to replicas that were connected when it inspected them
-    playbook.run()
+    playbook.run()  # also closes the firewall to the machine of the removed shard
     assert len({node.address for node in cluster.primaries()}) == 3

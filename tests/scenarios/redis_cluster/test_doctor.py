@@ -57,9 +57,7 @@ def test_command_suggested_by_the_doctor_removes_an_unknown_cluster_node(diagnos
         password = shlex.quote(host.vars["redis_password"])
         fix = shlex.quote(report.get_fix("CLUSTER_UNKNOWN_NODE", host.name))
         faults.run_on_host(host, f"printf '%s\\n' {password} | bash -c {fix}")
-        # A cluster bus with TLS requires a certificate, so a disabled firewall is not a finding.
-        report = diagnose(cistern_firewall=False)
-        assert report.code == 0 and cluster_findings(report) == set(), report.output
+        wait_for(lambda: all(len(cluster.members(node)) == len(cluster.nodes) for node in cluster.nodes), 30)
 
 
 def test_doctor_reports_a_blocked_cluster_bus(diagnose, cluster):

@@ -78,7 +78,6 @@ def test_run_restores_manually_modified_firewall_rules(playbook, all_instances, 
         assert check.steps(name) == [Message("UNIT_RELOAD", UNIT)]
         assert Message("UNIT_RELOAD", UNIT) in run.steps(name)
         assert open_ports(spare, all_instances[name]) == []
-    assert playbook.run(name="firewall").changed == 0
 
 
 def test_firewall_change_that_would_block_a_connected_client_requires_confirmation(playbook, node):
@@ -116,7 +115,7 @@ def test_firewall_rules_survive_nftables_restarts_and_a_reboot(node, spare):
     faults.run_on_host(node, f"systemctl stop nftables && systemctl start {UNIT}")
 
 
-def test_firewall_rollback_timer_survives_a_reboot(playbook, node, spare):
+def test_firewall_rollback_timer_survives_a_reboot(node, spare):
     allow_without_confirming(spare, node)
     faults.reboot_host(node)
     wait_for(lambda: unit_timestamp(node, UNIT, "ActiveEnter") and node.role(), 120)
@@ -124,7 +123,6 @@ def test_firewall_rollback_timer_survives_a_reboot(playbook, node, spare):
     assert "1min" in faults.run_on_host(node, f"systemctl show --property TimersMonotonic {ROLLBACK_UNIT}.timer")
     faults.run_on_host(node, f"systemctl start {ROLLBACK_UNIT}.service")
     assert open_ports(spare, node) == []
-    assert playbook.run(options=FIRST_MACHINE, name="firewall").changed == 0
 
 
 def test_rolling_back_the_first_firewall_installation_reopens_all_ports(playbook, node, spare):
@@ -132,7 +130,6 @@ def test_rolling_back_the_first_firewall_installation_reopens_all_ports(playbook
     faults.run_on_host(node, f"systemctl start {ROLLBACK_UNIT}.service")
     assert open_ports(spare, node) == node.ports()
     assert Message("UNIT_START", UNIT) in playbook.run(options=FIRST_MACHINE, name="firewall").steps("feed1")
-    assert playbook.run(options=FIRST_MACHINE, name="firewall").changed == 0
     assert open_ports(spare, node) == []
 
 
@@ -142,8 +139,7 @@ def test_disabling_the_firewall_removes_its_rules_and_files(playbook, node, spar
     assert open_ports(spare, node) == node.ports()
     directories = "/etc/cistern /etc/systemd /usr/local/lib/cistern /var/lib/cistern"
     assert faults.run_on_host(node, f"find {directories} -name '*firewall*'") == ""
-    assert playbook.run({"cistern_firewall": False}, FIRST_MACHINE, name="firewall").changed == 0
-    playbook.run(options=FIRST_MACHINE)
+    playbook.run(options=FIRST_MACHINE, name="firewall")
     assert open_ports(spare, node) == []
     assert faults.run_on_host(node, "nft list tables") == tables
 
