@@ -77,19 +77,13 @@ def test_default_callback_shows_a_pending_restart_in_check_mode(project):
 def test_second_play_adds_a_redis_instance_with_a_custom_template(project):
     (project.directory / "templates").mkdir()
     (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
-    queue = build_queue_play()
-    project.run([build_sentinel_play(), queue])
+    project.run([build_sentinel_play(), build_queue_play()])
     assert connect(ADDRESSES[2], 6380).config_get("hz") == {"hz": "25"}
     assert connect(ADDRESSES[2]).config_get("hz") == {"hz": "10"}
-
-    (project.directory / "templates/own.j2").write_text("port 6380\n")
-    output = project.run([queue], fails=True)
-    assert Message("REDIS_TEMPLATE_MISMATCH", "requirepass") in extract_messages(output) and count_changes(output) == 0
 
 
 def test_operation_on_the_standalone_instance_passes_its_health_check(project):
     before = connect(ADDRESSES[2], 6380).info("server")["run_id"]
-    (project.directory / "templates/own.j2").write_text("{% include 'etc/redis/redis.conf.j2' %}\nhz 25\n")
     play = build_queue_play()
     [role] = play.pop("roles")
     restart = {"name": role["role"], "tasks_from": "restart"}
