@@ -45,9 +45,9 @@ def test_postgresql_runs_on_declared_addresses_and_starts_at_boot(node):
     assert addresses == set(node.vars["citus_bind"])
 
 
-def test_package_install_created_no_default_postgresql_cluster(node):
+def test_package_install_created_no_default_postgresql_cluster(node, cluster):
     clusters = [line.split()[1] for line in node.run("pg_lsclusters --no-header").splitlines()]
-    assert clusters == [node.vars["citus_instance"]]
+    assert set(clusters) == {each.vars["citus_instance"] for each in cluster.values() if each.address == node.address}
 
 
 @pytest.mark.smoke
