@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: make test
 
   # The stages of `make test-all` other than the scenarios.
@@ -28,9 +28,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install micromamba, which provides newer servers
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       - run: make setup-test
       - run: tests/run --all --jobs 3 --skip molecule --skip oldest --skip changes
 
@@ -45,7 +45,7 @@ jobs:
     env:
       SOAK: ${{ matrix.stack }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: make setup-test
       - run: tests/run "changes:$SOAK"
       - run: make soak
@@ -57,9 +57,9 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install micromamba, which provides Python
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       - run: make setup-test
       - run: tests/run oldest
 
@@ -74,7 +74,7 @@ jobs:
     env:
       MOLECULE_IMAGE: ${{ matrix.image }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - run: make setup
       - run: . .venv/bin/activate && molecule test
 
@@ -84,7 +84,7 @@ jobs:
     outputs:
       names: ${{ steps.list.outputs.names }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: |
           names=$(jq --null-input --compact-output '$ARGS.positional | map(split("/")[1])' --args molecule/*/molecule.yml)
@@ -118,8 +118,8 @@ jobs:
       LAB_SUITE: ${{ matrix.suite }}
       S: ${{ matrix.scenario }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install micromamba, which provides a newer Redis
         if: matrix.scenario == 'redis_cluster'
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
       - run: make molecule
