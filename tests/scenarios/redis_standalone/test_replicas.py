@@ -53,7 +53,9 @@ def test_wrong_masteruser_fails_the_playbook_and_a_broken_link_fails_a_strict_ru
     assert "REDIS_REPLICA_LINK_DOWN" in run.output
 
     run = playbook.run({}, LIMIT)
-    assert run.changed and "REDIS_REPLICA_LINK_DOWN" not in run.output and "[WARNING]" not in run.output
+    assert run.changed and "REDIS_REPLICA_LINK_DOWN" not in run.output
+    warnings = [line for line in run.output.splitlines() if "[WARNING]" in line]
+    assert [line for line in warnings if "discovered Python interpreter" not in line] == []
     assert is_linked(replica)
 
 
