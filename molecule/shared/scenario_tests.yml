@@ -17,7 +17,7 @@
         chdir: "{{ lookup('env', 'MOLECULE_PROJECT_DIRECTORY') }}"
       register: __scenario_tests
       changed_when: true
-      # The default callback prints a failed command's output on one line.
+      # The next task fails instead, because the default callback prints a failed command's output on one line.
       failed_when: false
 
     - name: Show the test results
