@@ -1,6 +1,7 @@
 """Generate the reference of printed codes, with the message and remedy that the source code gives each one."""
 
 import ast
+import functools
 import re
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -195,11 +196,12 @@ def _has_literal_text(text: str) -> bool:
     return bool(re.search(r"\w", re.sub("<.*?>", "", text)))
 
 
+@functools.cache
 def find_public_codes() -> dict[str, list[Text]]:
     """Return the messages of each error, warning and health finding, sorted by code."""
     pairs = [pair for path in sorted(ROOT.glob("plugins/**/*.py")) for pair in _read_python(path.read_text("utf-8"))]
     for path in sorted([*ROOT.glob("roles/*/tasks/**/*.yml"), *ROOT.glob("playbooks/*.yml")]):
-        pairs += _read_tasks(yaml.safe_load(path.read_text("utf-8")))
+        pairs += _read_tasks(yaml.load(path.read_text("utf-8"), yaml.CSafeLoader))
     for path in sorted(ROOT.glob("roles/*/files/**/*.py")):
         pairs += _read_script(path.read_text("utf-8"))
     found: dict[str, list[Text]] = {}

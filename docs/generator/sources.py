@@ -15,7 +15,7 @@ def read_text(path):
 
 
 def load_yaml(path):
-    return yaml.safe_load(read_text(path))
+    return yaml.load(read_text(path), yaml.CSafeLoader)
 
 
 def read_constants(path):

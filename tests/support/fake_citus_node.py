@@ -71,6 +71,8 @@ class Node:
                 "read_unit_state",
                 lambda _unit: systemd.UnitState(active="active" if self.active else "inactive"),
             ),
+            (systemd, "read_unit_states", lambda units: {unit: systemd.read_unit_state(unit) for unit in units}),
+            (os, "fsync", lambda _descriptor: None),
             (systemd, "start_or_restart_unit", self.steps.each(self.start)),
             (files, "write_managed_file", self.steps.each(self.write_hba)),
             (node, "set_password", self.steps.each(self.give)),

@@ -3,6 +3,7 @@ import os
 import pwd
 
 import pytest
+import yaml
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import addresses
 
@@ -17,6 +18,12 @@ def run_redis_as_current_user(monkeypatch):
 def dns(monkeypatch):
     """Keep the host names of test inventories away from this machine's resolver."""
     monkeypatch.setattr(addresses, "resolve_name", lambda name, results: [])
+
+
+def pytest_configure():
+    """libyaml parses the roles' files ten times as fast. Syntax trees have many objects, and little garbage."""
+    yaml.SafeLoader = yaml.CSafeLoader
+    gc.set_threshold(100_000)
 
 
 def pytest_collection_finish():

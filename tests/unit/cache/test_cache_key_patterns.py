@@ -52,10 +52,8 @@ def test_key_pattern_overlap_check_agrees_with_a_brute_force_search():
             parts = [rng.choice(["a", "b", ":", "{x}"]) for _ in range(rng.randint(1, 4))]
             texts.append("".join(parts).replace("{x}{x}", "{x}").replace("{x}{x}", "{x}"))
         one, other = (Pattern(text) for text in texts)
-        has_common_key = any(
-            re.fullmatch(one.build_regex(), key.encode()) and re.fullmatch(other.build_regex(), key.encode())
-            for key in keys
-        )
+        first, second = (re.compile(pattern.build_regex()) for pattern in (one, other))
+        has_common_key = any(first.fullmatch(key) and second.fullmatch(key) for key in map(str.encode, keys))
         assert (find_key_matching_both_patterns(one, other) is not None) == has_common_key, texts
 
 
