@@ -252,4 +252,6 @@ def open_project(collection: Path = ROOT) -> Iterator[Project]:
         # Ansible's default collections path.
         (project.directory / ".ansible/collections").symlink_to(project.directory / "collections")
         (project.directory / "routine.yml").write_text(yaml.dump(ROUTINE))
+        # As in molecule/shared/ansible.cfg.
+        (project.directory / "ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.01\n")
         yield project

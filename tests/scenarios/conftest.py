@@ -11,6 +11,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+import citus_transfers
 import faults
 import instances
 import plays
@@ -27,6 +28,8 @@ RECOVERY_TIMES = instances.ROOT / "lab/.state/recovery-times.tsv"
 # can still find these CAs in its certificate directory.
 os.environ["SSL_CERT_FILE"] = ""
 plays.CONFIGURATION["ANSIBLE_CONFIG"] = str(instances.ROOT / "molecule/shared/ansible.cfg")
+# The drills need a higher rate to measure downtime. Here it would only take CPU time from the playbooks.
+citus_transfers.PAUSE_SECONDS = 0.3
 
 
 class Run:

@@ -61,11 +61,7 @@ class Node:
 
     def rows(self, query, database=None):
         """Run a query on the host as the superuser and return its rows as dicts."""
-        inner = f"SELECT coalesce(json_agg(q), '[]') FROM ({query}) q"
-        command = ["psql", "-XAtq", "-p", str(self.vars["citus_port"]), "-d", database or self.vars["citus_database"]]
-        text = self.host.run(f"cd /; runuser -u postgres -- {shlex.join([*command, '-c', inner])}")
-        assert text.succeeded, text.stderr
-        return json.loads(text.stdout)
+        return json.loads(self.execute(f"SELECT coalesce(json_agg(q), '[]') FROM ({query}) q", database))
 
     def value(self, query, database=None):
         [row] = self.rows(query, database)
@@ -74,7 +70,9 @@ class Node:
 
     def execute(self, statement, database=None):
         """Run statements as the superuser."""
-        command = ["psql", "-XAtq", "-v", "ON_ERROR_STOP=1", "-p", str(self.vars["citus_port"])]
+        # /usr/bin/psql is a Perl wrapper, which takes longer than most queries.
+        psql = f"/usr/lib/postgresql/{self.vars['postgresql_version']}/bin/psql"
+        command = [psql, "-XAtq", "-v", "ON_ERROR_STOP=1", "-p", str(self.vars["citus_port"])]
         command += ["-d", database or self.vars["citus_database"], "-c", statement]
         done = self.host.run(f"cd /; runuser -u postgres -- {shlex.join(command)}")
         assert done.succeeded, done.stderr

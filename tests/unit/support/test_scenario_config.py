@@ -15,7 +15,7 @@ def read_settings(text: str) -> dict[str, str]:
 def test_scenarios_have_the_settings_of_the_quickstart():
     quickstart = read_settings((ROOT / "docs/getting-started/quickstart.md").read_text(encoding="utf-8"))
     scenarios = read_settings((ROOT / "molecule/shared/ansible.cfg").read_text(encoding="utf-8"))
-    del quickstart["vault_password_file"], scenarios["collections_path"]
+    del quickstart["vault_password_file"], scenarios["collections_path"], scenarios["internal_poll_interval"]
     assert scenarios == quickstart
 
 
