@@ -55,6 +55,11 @@ class Source(typing.NamedTuple):
     def is_real(self):
         return bool(self.uri)
 
+    def identify(self) -> list[str]:
+        """Return the URI and, for a directory, the hashes of its packages."""
+        packages = _parse_file_uri(self.uri).rglob("*.deb") if self.uri.startswith("file:") else ()
+        return [self.uri, *sorted(hashlib.sha256(path.read_bytes()).hexdigest() for path in packages)]
+
     def notice(self):
         """Return the text that tells the user which Citus is in use."""
         if self.is_real:

@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import time
+from collections import Counter
 from concurrent.futures import FIRST_COMPLETED, ThreadPoolExecutor, wait
 from pathlib import Path
 
@@ -19,8 +20,8 @@ SEPARATE = re.compile(
     r"|tests/(alerts|changes|clients|collection|conformance|drill|integration|mutation|unit|vm)/"
     r"|(molecule|tests/scenarios)/(?!shared/)[^/]+/"
 )
-SUPPORT = "tests/support/"
-PAGE = r"[a-z-]+/[A-Za-z0-9_-]+\.md"
+# A whole string, unlike a mention in a comment.
+PAGE = r'"[a-z/-]+/[A-Za-z0-9_-]+\.md"'
 
 
 def format_duration(seconds):
@@ -33,6 +34,7 @@ class Stage:
 
     An earlier pass counts only with the same `settings` and the same files. `inputs` has the path prefixes of the
     stage's own files, by default all. The directory `reports` receives its output and the durations of its tests.
+    `skipped` has the IDs of the tests that pytest skipped.
     """
 
     name: str
@@ -44,6 +46,7 @@ class Stage:
     has_passed_earlier: bool = False
     inputs: tuple[str, ...] = ("",)
     reports: Path | None = None
+    skipped: list[str] = dataclasses.field(default_factory=list)
 
     @property
     def result(self):
@@ -64,7 +67,8 @@ class Stage:
         started = time.monotonic()
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         try:
-            environment = {**os.environ, "CISTERN_TEST_DURATIONS": self._create_report("tsv")}
+            durations = self._create_report("tsv")
+            environment = {**os.environ, "CISTERN_TEST_DURATIONS": durations}
             with (
                 open(self._create_report("log"), "w", buffering=1, encoding="utf-8") as log,
                 subprocess.Popen(self.command, text=True, errors="replace", env=environment, **pipes) as process,
@@ -74,6 +78,7 @@ class Stage:
                     self.lines.append(line)
                     if stream:
                         print(line, end="", flush=True)
+            self.skipped = re.findall(r"\tskipped\t(.*)", Path(durations).read_text(encoding="utf-8"))
             self.exit_code = process.returncode
         except OSError as error:
             self.lines.append(f"Error: {error}\n")
@@ -87,7 +92,7 @@ class Stage:
 
 
 class History:
-    """The durations of the stages that have passed, stored in `directory` under a hash of each stage's inputs.
+    """The duration and skipped tests of each stage that has passed, stored in `directory` under a hash of its inputs.
 
     Nothing is read or recorded while the working tree has uncommitted changes.
     """
@@ -104,8 +109,8 @@ class History:
         return done.stdout
 
     def _locate(self, stage: Stage, commit: str) -> Path:
-        paths = [path or "." for path in (*stage.inputs, SUPPORT)]
-        pages = tuple(self._run_git("grep", "-IEoh", PAGE, commit, "--", *paths).split())
+        paths = [path or "." for path in stage.inputs]
+        pages = tuple(self._run_git("grep", "-IEoh", PAGE, commit, "--", *paths).replace('"', "").split())
         entries = self._run_git("ls-tree", "-rz", commit).split("\0")
         inputs = [entry for entry in entries if is_input(entry.partition("\t")[2], stage, pages)]
         digest = hashlib.sha256(repr((stage.command, stage.settings, inputs)).encode()).hexdigest()
@@ -116,7 +121,8 @@ class History:
         if self.commit and (path := self._locate(stage, self.commit)).exists():
             stage.exit_code = 0
             stage.has_passed_earlier = True
-            stage.seconds = float(path.read_text() or 0)
+            seconds, *stage.skipped = path.read_text().split("\n")
+            stage.seconds = float(seconds or 0)
 
     def record(self, stage: Stage) -> None:
         """Store the result of a finished stage. A failure cancels an earlier pass."""
@@ -127,7 +133,7 @@ class History:
             path.unlink(missing_ok=True)
         elif (current := read_clean_commit(self.repository)) and self._locate(stage, current) == path:
             self.directory.mkdir(parents=True, exist_ok=True)
-            path.write_text(f"{stage.seconds:.0f}\n")
+            path.write_text("\n".join([f"{stage.seconds:.0f}", *stage.skipped]))
 
 
 def is_input(path: str, stage: Stage, pages: tuple[str, ...]) -> bool:
@@ -167,6 +173,8 @@ def print_summary(stages):
     print(f"\n{'stage':<28} {'time':>6}  result")
     for stage in stages:
         print(f"{stage.name:<28} {format_duration(stage.seconds):>6}  {stage.result}")
+        for file, count in Counter(test.partition("::")[0] for test in stage.skipped).items():
+            print(f"  {count} skipped in {file}")
     for stage in failed:
         print(f"{stage.name}:", *stage.failure_lines(), sep="\n  ")
     print(f"{len(stages) - len(failed)} passed, {len(failed)} failed")

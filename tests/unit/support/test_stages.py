@@ -3,6 +3,7 @@
 import subprocess
 
 import pytest
+from citus_packages import Source
 from stages import History, Stage, print_summary, run_stages
 
 
@@ -87,7 +88,7 @@ def test_second_run_on_a_commit_repeats_only_the_stages_that_have_not_passed(che
 )
 def test_pass_survives_only_a_commit_that_cannot_affect_the_stage(checkout, path, is_repeated):
     inputs = ("molecule/citus/", "tests/scenarios/citus/")
-    commit_file(checkout, "tests/scenarios/citus/test_page.py", 'follow("redis/named.md")')
+    commit_file(checkout, "tests/scenarios/citus/test_page.py", 'follow("redis/named.md")  # see docs/redis/other.md')
     resume(checkout, inputs=inputs, citus="true")
     commit_file(checkout, path)
     assert bool(resume(checkout, inputs=inputs, citus="true")) == is_repeated
@@ -98,6 +99,23 @@ def test_pass_keeps_its_duration(checkout):
     history.record(build_stage("slow", "true", exit_code=0, seconds=75))
     history.restore(stage := build_stage("slow", "true"))
     assert stage.seconds == 75
+
+
+def test_summary_names_the_skipped_tests_of_an_earlier_pass(checkout, capsys):
+    command = 'echo "0\tsetup\tskipped\ta.py::test\n0\tcall\tpassed\tb.py::test" > "$CISTERN_TEST_DURATIONS"'
+    history = History(checkout, checkout.parent / "history")
+    run_stages([build_stage("unit", command, reports=checkout.parent)], 1, history.record)
+    history.restore(stage := build_stage("unit", command))
+    print_summary([stage])
+    output = capsys.readouterr().out
+    assert "a.py" in output and "b.py" not in output
+
+
+def test_directory_with_a_new_citus_package_is_another_source(tmp_path):
+    source = Source(tmp_path.as_uri())
+    before = source.identify()
+    (tmp_path / "citus.deb").write_text("new")
+    assert source.identify() != before
 
 
 def test_stage_stores_its_output_and_the_durations_of_its_tests(tmp_path):
