@@ -28,8 +28,6 @@ RECOVERY_TIMES = instances.ROOT / "lab/.state/recovery-times.tsv"
 # can still find these CAs in its certificate directory.
 os.environ["SSL_CERT_FILE"] = ""
 plays.CONFIGURATION["ANSIBLE_CONFIG"] = str(instances.ROOT / "molecule/shared/ansible.cfg")
-# The drills need a higher rate to measure downtime. Here it would only take CPU time from the playbooks.
-citus_transfers.PAUSE_SECONDS = 0.3
 
 
 class Run:
@@ -96,6 +94,11 @@ class Playbook:
             finally:
                 if not finished.done():
                     kill(process)
+
+
+def pytest_configure():
+    """Leave CPU time to the playbooks. The drills, which import this file, need the higher rate to measure downtime."""
+    citus_transfers.PAUSE_SECONDS = 0.3
 
 
 @pytest.hookimpl(wrapper=True)

@@ -69,7 +69,11 @@ def test_logging_continues_after_log_rotation(standalone):
 
 
 def test_systemd_exposure_score_matches_the_documentation(selected):
-    for instance in selected.values():
+    """The page lists only Debian releases, and LAB_SUITE can select others."""
+    debian = [instance for instance in selected.values() if exposure.read_release(instance.run).startswith("Debian")]
+    if not debian:
+        pytest.skip("no selected host runs Debian")
+    for instance in debian:
         scores = (
             exposure.measure_packaged(instance.run, instance.unit),
             exposure.measure_exposure(instance.run, instance.unit),
