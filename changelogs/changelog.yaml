@@ -67,4 +67,4 @@ releases:
         the text of messages are not stable.'
     fragments:
       - first_release.yml
-    release_date: '2026-12-29'
+    release_date: '2027-01-01'

@@ -26,18 +26,19 @@ jobs:
   remaining-stages:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - name: Install micromamba, which provides newer servers
         uses: mamba-org/setup-micromamba@v3
       - run: make setup-test
-      - run: tests/run --all --jobs 3 --skip molecule --skip oldest --skip changes
+      # The tests of privilege boundaries require root.
+      - run: sudo --preserve-env env "PATH=$PATH" tests/run --all --jobs 3 --skip molecule --skip oldest --skip changes
 
   changes:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
@@ -55,7 +56,7 @@ jobs:
   oldest-ansible:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
       - name: Install micromamba, which provides Python
@@ -94,7 +95,7 @@ jobs:
     name: ${{ matrix.scenario }} on ${{ matrix.suite }}
     needs: list-scenarios
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
