@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 from collections.abc import Iterator
 
 import citus_packages
@@ -70,7 +71,8 @@ def list_batches():
             if batch != SCALE_OUT:
                 yield pytest.param(stack, batch, id=f"{stack}:{name}")
         for procedure in PROCEDURES[stack]:
-            yield pytest.param(stack, procedure, id=f"{stack}:{procedure.__name__}")
+            # pytest would reorder the tests of stacks that share one parameter object.
+            yield pytest.param(stack, functools.partial(procedure), id=f"{stack}:{procedure.__name__}")
 
 
 def select_rows(names):
