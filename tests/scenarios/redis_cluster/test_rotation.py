@@ -1,5 +1,7 @@
 """Password rotation. The new password stays, so no later test file can log in to the cluster."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import instances
 import pytest
 import redis
@@ -14,7 +16,7 @@ NEW_PASSWORD = "another#throw-away$`x`"
 def test_password_rotation_causes_no_failed_client_logins(playbook, cluster, spare):
     first = cluster.nodes[0]
     cluster.populate(600)
-    backups = Backups(cluster.replica_of(cluster.primaries()[0]), spare)
+    jobs = [Backups(cluster.replica_of(primary), spare) for primary in cluster.primaries()]
     playbook.run(options=WITH_APP, name="app_env")
     with Application(first.host, first.encrypted()) as application:
         rotation = {"redis_password": NEW_PASSWORD, "cistern_target": "feed", "redis_rotate_grace_seconds": 5}
@@ -26,5 +28,7 @@ def test_password_rotation_causes_no_failed_client_logins(playbook, cluster, spa
         assert redis.Redis(password=NEW_PASSWORD, **options).ping()
         with pytest.raises(redis.AuthenticationError):
             redis.Redis(password=first.vars["redis_password"], retry=None, **options).ping()
-    assert backups.run("take")["took"]
+    # The job of the first shard waits for the others.
+    with ThreadPoolExecutor(len(jobs)) as pool:
+        assert all(pool.map(lambda job: job.run("take")["took"], jobs))
     assert playbook.check({"redis_password": NEW_PASSWORD}, name="site").changed == 0
