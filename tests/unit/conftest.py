@@ -3,7 +3,6 @@ import os
 import pwd
 
 import pytest
-import yaml
 from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import addresses
 
@@ -21,8 +20,7 @@ def dns(monkeypatch):
 
 
 def pytest_configure():
-    """libyaml parses the roles' files ten times as fast. Syntax trees have many objects, and little garbage."""
-    yaml.SafeLoader = yaml.CSafeLoader
+    """Collect garbage less often: syntax trees have many objects, and little garbage."""
     gc.set_threshold(100_000)
 
 
