@@ -77,7 +77,7 @@ def check_refusal(step: Step, old: dict, new: dict, done: Run) -> Iterator[str]:
     for variable in (key for key in step.edits if "/" not in key):
         values = [] if "password" in variable else [old[variable], new[variable]]
         # A computed default is a template or a description.
-        literals = [value for value in values if type(value) in (str, int) and not re.search("[{ ]", str(value))]
+        literals = [value for value in values if type(value) in (str, int) and not re.search("[{< ]", str(value))]
         for word in [variable, *literals]:
             if str(word) not in done.failure:
                 yield f"effect: the refusal does not name {word}: {done.failure}"

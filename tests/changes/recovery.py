@@ -50,6 +50,7 @@ def scale_out_and_in(session: Session, restore_to: str) -> None:
     """In between, a restore must refuse an inventory that omits the running workers."""
     stack = session.stack
     session.saves_runs = False  # No batch follows.
+    stack.run_lab_script("tests/support/citus_archive.py")  # The repository does not survive the planned outage.
     addition, *removal = merge_steps(SCALE_OUT)
     session.take_step(addition)
     stack.edit(dict.fromkeys(WORKERS, REVERT))
