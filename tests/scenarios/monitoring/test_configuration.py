@@ -43,12 +43,13 @@ def test_prometheus_config_changes_apply_without_a_restart(playbook, machines, p
     wait_for(lambda: prometheus_host.query("cistern:threshold:memory_ratio == 0.5"), 60)
     wait_for(lambda: "own" in list_rule_groups(prometheus_host), 60)
 
-    prometheus_host.run("echo '[]' > /etc/prometheus/targets/obsolete.json")
+    prometheus_host.run("echo '[]' | tee /etc/prometheus/targets/etcd.json /etc/prometheus/targets/own.json")
     assert playbook.run(options=SERVER_ONLY, name="monitoring").steps("watch1") == [
         Message("FILE_WRITE", "/etc/prometheus/rules/thresholds.yml"),
         Message("FILE_REMOVE", "/etc/prometheus/rules/own/own.yml"),
-        Message("FILE_REMOVE", "/etc/prometheus/targets/obsolete.json"),
+        Message("FILE_REMOVE", "/etc/prometheus/targets/etcd.json"),
         *reload,
     ]
+    prometheus_host.run("rm /etc/prometheus/targets/own.json")
     wait_for(lambda: "own" not in list_rule_groups(prometheus_host), 60)
     assert prometheus_host.run(SHOW_PIDS) == pids

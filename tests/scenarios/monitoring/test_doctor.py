@@ -129,7 +129,8 @@ def test_doctor_detects_a_stopped_server_and_broken_config_files_and_suggests_wo
     stopped.run(command)
     assert wait_for(stopped.role, 60) == "slave"
     subprocess.run(found.get_fix("ENV_DIFFERS", prometheus_host.name), shell=True, cwd=instances.ROOT, check=True)
-    prometheus_host.run(f"cmp {APP_ENV} /root/original")
+    # The comments now name the copy that has the replaced value.
+    prometheus_host.run(f"diff --ignore-matching-lines='^#' {APP_ENV} /root/original")
 
 
 def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
