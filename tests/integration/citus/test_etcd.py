@@ -1,9 +1,15 @@
-"""The health check and its remedies, against a real etcd cluster that has raised an alarm."""
+"""A real etcd cluster: the health check and its remedies after an alarm, and what clients see when a member stops."""
 
 import base64
 import contextlib
+import http.client
+import json
 import os
+import re
+import signal
+import ssl
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus
@@ -11,6 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import Et
 from ansible_collections.cistern.core.plugins.module_utils.etcd import api, health, observe
 from ansible_collections.cistern.core.plugins.module_utils.etcd.spec import Peer
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import Certificate
+from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
 from certificates import Authority
 from local_host import LocalNetwork
 from local_services import LAB_PROGRAMS, find_program
@@ -18,6 +25,8 @@ from messages import Message
 from waiting import wait_for
 
 QUOTA_BYTES = 4 << 20
+CLIENTS = 32
+UNIT = ROLES / "etcd/templates/etc/systemd/system/cistern-etcd.service.j2"
 
 
 class Etcd:
@@ -50,6 +59,7 @@ class Etcd:
             "quota-backend-bytes": QUOTA_BYTES,
         }
         command = [find_program("etcd"), *(f"--{name}={value}" for name, value in options.items())]
+        command = ["env", "--default-signal", *command]  # Under nohup, etcd would ignore SIGHUP.
         return subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
     def post(self, path, body):
@@ -57,6 +67,17 @@ class Etcd:
 
     def write(self):
         self.post("/v3/kv/put", {"key": "a2V5", "value": base64.b64encode(os.urandom(QUOTA_BYTES // 16)).decode()})
+
+    def renew_until_disconnected(self, lease, answers):
+        """Renew a lease as Patroni does, on one persistent connection."""
+        context = ssl.create_default_context(cafile=self.tls.ca)
+        context.load_cert_chain(self.tls.certificate, self.tls.key)
+        endpoint = self.peers[0].client_url.removeprefix("https://")
+        connection = http.client.HTTPSConnection(endpoint, timeout=30, context=context)
+        with contextlib.closing(connection), contextlib.suppress(OSError, http.client.HTTPException):
+            while True:
+                connection.request("POST", "/v3/lease/keepalive", json.dumps({"ID": lease}))
+                answers.append(connection.getresponse().read().decode())
 
     def find_problems(self):
         return health.evaluate_health(self.peers, api.list_members(self.tls, self.peers))
@@ -113,3 +134,17 @@ def test_other_alarm_is_reported_with_its_member_and_does_not_hide_a_lost_quorum
     for process in etcd.processes[1:]:
         process.kill()
     wait_for(lambda: etcd.find_problems() == [Message("ETCD_NO_QUORUM")], 60)
+
+
+def test_stopping_member_answers_no_lease_renewal_with_an_error(etcd):
+    """Patroni retries after a lost connection, but demotes its primary after an error (patroni/dcs/etcd.py in 4.0)."""
+    [name] = re.findall(r"^KillSignal=(\w+)", UNIT.read_text(encoding="utf-8"), re.MULTILINE) or ["SIGTERM"]
+    lease, answers = etcd.post("/v3/lease/grant", {"TTL": 600})["ID"], []
+    with ThreadPoolExecutor(CLIENTS) as pool, contextlib.ExitStack() as cleanup:
+        cleanup.callback(etcd.processes[0].kill)
+        for _ in range(CLIENTS):
+            pool.submit(etcd.renew_until_disconnected, lease, answers)
+        wait_for(lambda: len(answers) > 30 * CLIENTS, 60)
+        etcd.processes[0].send_signal(signal.Signals[name])
+        etcd.processes[0].wait(60)
+    assert {answer for answer in answers if '"TTL"' not in answer or '"error"' in answer} == set()
