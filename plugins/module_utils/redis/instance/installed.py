@@ -27,7 +27,10 @@ def read_installed_instance(spec: InstanceSpec) -> InstalledInstance | None:
 
 def list_other_installed_instances(spec: InstanceSpec) -> list[InstalledInstance]:
     """Return the machine's other instances that Cistern has configured. Sentinel mode is reported as replication."""
-    paths = fs.glob(f"{os.path.dirname(spec.conf.path)}/*.conf")
+    try:
+        paths = fs.glob(f"{os.path.dirname(spec.conf.path)}/*.conf")
+    except fs.UnsafePath:  # The inspection of this instance reports it.
+        return []
     return [found for path in paths if path != spec.conf.path and (found := _read(path, ""))]
 
 
