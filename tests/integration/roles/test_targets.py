@@ -161,7 +161,8 @@ def test_playbooks_imported_by_password_rotation_accept_the_cistern_target_varia
 
 
 def test_citus_role_accepts_the_cistern_target_variable_when_a_restore_includes_the_role(run):
-    include = yaml.safe_load((ROOT / "roles/citus/tasks/operations/restore_nodes.yml").read_text())[-1]
+    tasks = yaml.safe_load((ROOT / "roles/citus/tasks/operations/restore_nodes.yml").read_text())
+    [include] = [task for task in tasks if "ansible.builtin.include_role" in task]
     include["ansible.builtin.include_role"]["name"] = "cistern.core.citus"
     play = {"hosts": "citus", "gather_facts": False, "tasks": [include]}
     assert_accepted(run([play], CITUS, cistern_target="chat", cistern_firewall=True))
