@@ -43,9 +43,8 @@ def test_backup_runs_on_first_replica_without_affecting_primary_or_sentinels(cac
     write_keys(primary, 3000)
     known, syncs, snapshots = list_known_replicas(cache), count_full_syncs(primary), jobs[first].snapshots()
     results = {name: job.back_up() for name, job in jobs.items()}
-    assert [name for name, result in results.items() if result["changed"]] == [first]
-    assert results[first]["steps"] == [Message("BACKUP_CREATE", 3000, first, "replica")]
-    assert results[primary.name]["steps"] == [Message("BACKUP_SKIPPED")]
+    assert results.pop(first)["steps"] == [Message("BACKUP_CREATE", 3000, first, "replica")]
+    assert [result["steps"] for result in results.values()] == [[Message("BACKUP_SKIPPED")]] * 2
     assert len(jobs[first].snapshots() - snapshots) == 1
     assert count_full_syncs(primary) == syncs
     assert primary.call("INFO", "replication")["connected_slaves"] == 2
