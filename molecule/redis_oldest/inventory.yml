@@ -24,6 +24,8 @@ all:
                 type: string
                 ttl: 1800
                 warm: {file: "{{ inventory_dir }}/user_profiles.jsonl"}
+              # The simulated application writes this key as `chat`, which can access only the declared families.
+              unread_count: {key: "unread_count:{user_id}", type: string, ttl: 1800}
             # Short timeouts keep the failover tests fast.
             redis_sentinel_config: {down-after-milliseconds: 1500, failover-timeout: 10000}
           hosts:
