@@ -17,7 +17,7 @@ from waiting import wait_for
 HOST = "newest1"
 # Pinned so that an upstream release cannot break the tests. Update it manually.
 NEWEST = "ansible-core==2.21.5"
-TREE = ["ansible.cfg", "collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
+TREE = ["collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
 # The pip options to pass on to the host. Values that are local paths are omitted.
 PIP_OPTIONS = ("index-url", "extra-index-url", "proxy", "trusted-host", "timeout", "default-timeout")
@@ -59,7 +59,12 @@ class Controller:
 
     def play(self, name):
         arguments = ["venv/bin/ansible-playbook", f"playbooks/{name}.yml", "-i", self.inventory]
-        return self.run(f"cd /opt/controller && {shlex.join(arguments)} || true", ANSIBLE_NOCOLOR="1")
+        return self.run(
+            f"cd /opt/controller && {shlex.join(arguments)} || true",
+            ANSIBLE_CONFIG="molecule/shared/ansible.cfg",
+            ANSIBLE_NOCOLOR="1",
+            ANSIBLE_PYTHON_INTERPRETER="auto_silent",  # any other warning fails the test
+        )
 
 
 @pytest.fixture(scope="module")
