@@ -35,7 +35,7 @@ RELEASES = {
 # The other packages keep their locked versions, so that a failure points to Ansible.
 LOCKED = (
     *("hypothesis", "psycopg", "psycopg-binary", "psycopg2-binary"),
-    *("pytest", "pytest-testinfra", "python-dotenv", "redis"),
+    *("pydantic", "pydantic-settings", "pytest", "pytest-testinfra", "python-dotenv", "redis"),
 )
 TESTS = (
     "tests/unit/common",
