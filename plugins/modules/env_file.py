@@ -2,6 +2,7 @@
 """Update Cistern's keys in an application's .env file."""
 
 from dataclasses import dataclass, field
+from typing import Annotated
 
 from ..module_utils.app_env import host, leftovers, plan
 from ..module_utils.app_env.spec import EnvSpec
@@ -9,6 +10,7 @@ from ..module_utils.host import files, fs, packages
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.findings import Finding, format_all
 from ..module_utils.host.module import AnsibleModule, run_main
+from ..module_utils.host.records import NOT_SECRET
 
 DOCUMENTATION = r"""
 module: env_file
@@ -54,7 +56,7 @@ steps: {description: "The changes that were made, or would be in check mode.", t
 
 @dataclass(frozen=True)
 class Options(EnvSpec):
-    client_key: str = ""
+    client_key: Annotated[str, NOT_SECRET] = ""
     host: str = ""
     records: str = ""
     restarts: bool = False

@@ -40,7 +40,7 @@ def find_former_files(directory: str, host: str, paths: Sequence[str]) -> Iterat
     """Yield a warning for each existing file that was written for the inventory host, but is not among `paths`."""
     current = {"", *map(_resolve, paths)}
     for record in sorted(fs.glob(f"{directory}/*")) if directory else ():
-        owner, _, path = fs.read_text_or_empty(record).removesuffix("\n").partition("\n")
+        owner, _newline, path = fs.read_text_or_empty(record).removesuffix("\n").partition("\n")
         if owner == host and _resolve(path) not in current:
             yield Finding(
                 "APP_ENV_FORMER_FILE",

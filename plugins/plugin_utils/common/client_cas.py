@@ -86,7 +86,7 @@ def find_parent_cas(ca: Authority, variable: str) -> Iterator[Finding]:
         chains = _read_chains(ca)
         known = [each for chain in chains for each in chain]
         known += [each for path in issued for each in parse_certificates(certificates.read_text_file(path))[1:]]
-        parents = [first for first, *_ in chains if any(each != first and _is_issued_by(each, first) for each in known)]
+        parents = [ca for ca, *_issuers in chains if any(each != ca and _is_issued_by(each, ca) for each in known)]
     except (OSError, ValueError):  # The validation of the files reports this.
         return
     for parent in dict.fromkeys(parents):

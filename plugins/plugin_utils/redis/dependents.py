@@ -32,7 +32,7 @@ def find_broken_dependents(
             each
             for each in result.facts.dependents
             if each.product == "redis" and each.instance in owners
-            if not (scope and _may_use_other_deployment(each, [server for server, _ in servers], scope, observed))
+            if not (scope and _may_use_other_deployment(each, [server for server, _spec in servers], scope, observed))
             if not any(_accepts(server, deployment, each) for server, deployment in servers)
         ]
         errors += (affect(error, [name]) for error in refuse_disconnection(broken, play))
