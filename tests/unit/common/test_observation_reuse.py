@@ -13,7 +13,7 @@ FRESH = {"changed": False}
 
 def run_action(reuse=True, active=("a", "b"), components=("cache",), earlier=EARLIER):
     """Return the action's result and the number of module calls."""
-    action = observe.ActionModule(*[mock.Mock()] * 5)
+    action = observe.ActionModule(*[mock.Mock()] * 6)
     variables = {"ansible_play_hosts": active, "ansible_play_hosts_all": ["a", "b"], Register.OBSERVED.value: earlier}
     args = {"reuse": reuse, "requests": [{"needs_changes": {name: None}} for name in components]}
     with mock.patch.object(action, "_execute_module", return_value=FRESH) as execute:
