@@ -60,7 +60,7 @@ class Controller:
     def play(self, name):
         arguments = ["venv/bin/ansible-playbook", f"playbooks/{name}.yml", "-i", self.inventory]
         return self.run(
-            f"cd /opt/controller && {shlex.join(arguments)} || true",
+            f"cd /opt/controller && {shlex.join(arguments)} || true",  # the test checks the recap and shows the output
             ANSIBLE_CONFIG="molecule/shared/ansible.cfg",
             ANSIBLE_NOCOLOR="1",
             ANSIBLE_PYTHON_INTERPRETER="auto_silent",  # any other warning fails the test
