@@ -203,6 +203,9 @@ def start_hosts(path):
         remove_containers(*obsolete)
     if subprocess.run([LAB / "podman", "network", "exists", f"cistern-{network}"]).returncode:
         run_podman("network", "create", "--subnet", subnet, "--label", "cistern.lab=network", f"cistern-{network}")
+    # podman creates a missing volume with its first container, but fails if two containers are created at once.
+    if subprocess.run([LAB / "podman", "volume", "exists", f"cistern-{network}"]).returncode:
+        run_podman("volume", "create", f"cistern-{network}")
     with ThreadPoolExecutor() as pool:
         actions = list(pool.map(lambda machine: start_container(machine, network, existing), machines))
         states = list(pool.map(wait_until_ready, machines))
