@@ -3,6 +3,10 @@ INVENTORY ?= inventories/lab
 S ?= default
 SOAK ?= sentinel cluster citus
 MINUTES ?= 30
+DRILLS ?= run proxy large follow sites citus_downtime citus_ha citus_ha_application restore_points reboot warming clients
+BENCHMARKS ?= preflight warm proxy scale targets run
+# Run every script, so that one missed limit does not leave the other tables out of date.
+measure = failed=; for script in $(1); do python $$script || failed="$$failed $$script"; done; [ -z "$$failed" ] || { echo "Failed:$$failed"; exit 1; }
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 # .venv is installed without bytecode, which Python then writes on first use.
 unexport PYTHONDONTWRITEBYTECODE
@@ -76,26 +80,10 @@ soak: setup-test        ## Apply changes, operations and faults in random order:
 	@set -e; for stack in $(SOAK); do tests/changes/soak.py $$stack --minutes $(MINUTES); done
 
 drill: setup-test       ## Measure data loss and downtime under faults; updates the tables in docs/
-	@python tests/drill/run.py
-	@python tests/drill/proxy.py
-	@python tests/drill/large.py
-	@python tests/drill/follow.py
-	@python tests/drill/sites.py
-	@python tests/drill/citus_downtime.py
-	@python tests/drill/citus_ha.py
-	@python tests/drill/citus_ha_application.py
-	@python tests/drill/restore_points.py
-	@python tests/drill/reboot.py
-	@python tests/drill/warming.py
-	@python tests/drill/clients.py
+	@$(call measure,$(DRILLS:%=tests/drill/%.py))
 
 bench: setup-test       ## Measure speed and scaling against their limits
-	@python bench/preflight.py
-	@python bench/warm.py
-	@python bench/proxy.py
-	@python bench/scale.py
-	@python bench/targets.py
-	@python bench/run.py
+	@$(call measure,$(BENCHMARKS:%=bench/%.py))
 
 docs: setup             ## Regenerate docs/reference, the changelog and the dashboards
 	@docs/generate.py
