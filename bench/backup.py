@@ -35,7 +35,7 @@ import instances  # noqa: E402
 from waiting import wait_for  # noqa: E402
 
 INVENTORY = provisioners.INVENTORY / "backup.yml"
-NETWORK, SUBNET = "bench-backup", "10.213.15"
+NETWORK, SUBNET = "bench-backup", "10.213.91"
 LAB = provisioners.ROOT / "lab/podman"
 LAST_CORE = os.cpu_count() - 1
 EVERY_CORE = f"0-{LAST_CORE}"

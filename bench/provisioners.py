@@ -21,7 +21,7 @@ EMPTY_CONFIG = STATE / "empty.cfg"
 INVENTORY = BENCH / "inventory"
 PASSWORD = "throw-away-of-the-bench"
 CACHE_FAMILIES = {"message": {"key": "message:{message_id}", "ttl": 300}}
-SUBNET = "10.213.8"
+SUBNET = "10.213.90"
 RUN_SECONDS = 900
 # Ansible runs with its default callback, and except in DefaultConfiguration with the shipped ansible.cfg.
 ENVIRONMENT = {

@@ -375,6 +375,15 @@ def test_molecule_scenarios_use_distinct_networks():
         assert len(set(values)) == len(values)
 
 
+def test_benchmarks_use_no_subnet_of_an_inventory():
+    """bench/run.py starts a lab beside its own hosts."""
+    scripts = "".join(path.read_text() for path in ROOT.glob("bench/*.py"))
+    subnets = re.findall(r'SUBNET = .*"([\d.]+)"', scripts)
+    paths = [*ROOT.glob("inventories/lab*/hosts.yml"), *ROOT.glob("molecule/*/*.yml")]
+    assert subnets
+    assert [path for path in paths for subnet in subnets if f"{subnet}.0/24" in path.read_text()] == []
+
+
 def test_tests_that_use_the_redis_wait_command_have_a_socket_timeout_longer_than_the_wait():
     """WAIT has its own timeout in milliseconds. A client that times out first makes a test flaky."""
     found = []
