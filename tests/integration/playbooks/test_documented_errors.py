@@ -1,4 +1,4 @@
-"""The errors that docs/diagnosis/troubleshooting.md and docs/citus/setup.md quote are the output of real runs."""
+"""The errors that the documentation quotes are the output of real runs."""
 
 import os
 import shutil
@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 import pytest
-from doc_pages import PLAYBOOK_OUTPUTS, ROOT, outputs
+from doc_pages import FENCED, PLAYBOOK_OUTPUTS, ROOT, text_of
 from messages import extract_codes
 
 
@@ -50,12 +50,13 @@ citus_password: not-published-anywhere
 citus_client_networks: [192.0.2.0/24]
 """
 RUNS = {
-    "five-mistakes": ("site", {"all/redis": FIVE_MISTAKES}),
-    "citus-refuses-postgresql": ("citus", {"citus/citus": CITUS_WITH_ANOTHER_POSTGRESQL}),
+    "five-mistakes": ("docs/diagnosis/troubleshooting.md", "site", {"all/redis": FIVE_MISTAKES}),
+    "citus-refuses-postgresql": ("docs/citus/setup.md", "citus", {"citus/citus": CITUS_WITH_ANOTHER_POSTGRESQL}),
 }
 
 
 @pytest.mark.parametrize("name", PLAYBOOK_OUTPUTS)
 def test_documented_error_matches_actual_error(name, run_failing_playbook):
-    playbook, files = RUNS[name]
-    assert extract_codes(outputs()[name]) == extract_codes(run_failing_playbook(playbook, **files)) != []
+    page, playbook, files = RUNS[name]
+    [quoted] = (found["text"] for found in FENCED.finditer(text_of(ROOT / page)) if found["name"] == name)
+    assert extract_codes(quoted) == extract_codes(run_failing_playbook(playbook, **files)) != []
