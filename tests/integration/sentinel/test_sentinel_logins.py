@@ -208,16 +208,17 @@ def test_subscribers_do_not_receive_the_password_of_the_instances(cache, monkeyp
 
 def test_reconnects_to_a_machine_that_missed_a_password_change(cache):
     replica = cache.replicas[0]
-    late, watcher = sorted(cache.sentinels, key=lambda sentinel: sentinel.address != replica.address)[:2]
+    late, *peers = sorted(cache.sentinels, key=lambda sentinel: sentinel.address != replica.address)
     logins = {"default": replica.client(), "cistern-admin": late.client()}
     for user, client in logins.items():
         call(client, f"ACL SETUSER {user} off")
         call(client, "CLIENT KILL TYPE normal")
-    for members in ("REPLICAS", "SENTINELS"):
-        wait_for(lambda members=members: "s_down" in str(watcher.call("SENTINEL", members, "cache")))
+    wait_for(lambda: all("s_down" in str(each.call("SENTINEL", "REPLICAS", "cache")) for each in cache.sentinels))
+    wait_for(lambda: all("s_down" in str(each.call("SENTINEL", "SENTINELS", "cache")) for each in peers))
     for user, client in logins.items():
         call(client, f"ACL SETUSER {user} on")
     assert not any(result.get("health") for result in cache.configure_sentinels("verify"))
+    cache.wait_until_healthy()
 
 
 def test_anonymous_discovery_can_be_enabled_and_disabled(cache, monkeypatch):
