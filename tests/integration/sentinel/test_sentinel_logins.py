@@ -213,8 +213,8 @@ def test_reconnects_to_a_machine_that_missed_a_password_change(cache):
     for user, client in logins.items():
         call(client, f"ACL SETUSER {user} off")
         call(client, "CLIENT KILL TYPE normal")
-    wait_for(lambda: all("s_down" in str(each.call("SENTINEL", "REPLICAS", "cache")) for each in cache.sentinels))
-    wait_for(lambda: all("s_down" in str(each.call("SENTINEL", "SENTINELS", "cache")) for each in peers))
+    wait_for(lambda: all("s_down" in str(call(connect(each), "SENTINEL REPLICAS cache")) for each in cache.sentinels))
+    wait_for(lambda: all("s_down" in str(call(connect(each), "SENTINEL SENTINELS cache")) for each in peers))
     for user, client in logins.items():
         call(client, f"ACL SETUSER {user} on")
     assert not any(result.get("health") for result in cache.configure_sentinels("verify"))
