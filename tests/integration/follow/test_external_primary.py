@@ -134,6 +134,20 @@ def test_proxy_and_sentinel_clients_can_write_before_the_deployment_is_provision
     assert_settled(deployment.converge())
 
 
+def test_promotion_does_not_wait_for_a_background_save(network, source):
+    deployment = SentinelDeployment(network, redis_external_primary=describe(source)).converge()
+    first = deployment.instances[0]
+    first.call("CONFIG", "SET", "rdb-key-save-delay", 10_000_000)
+    first.call("BGSAVE")
+    first.call("CONFIG", "SET", "rdb-key-save-delay", 0)
+
+    promote(deployment)
+    assert first.call("INFO", "persistence")["rdb_bgsave_in_progress"] == 1
+    assert first.call("INFO", "replication")["connected_slaves"] == 2
+    assert [each.call("INFO", "sentinel")["sentinel_masters"] for each in deployment.sentinels] == [1, 1, 1]
+    assert first.call("INCRBY", "key:1", 1) == 2
+
+
 def test_new_machine_does_not_follow_while_the_promoted_members_are_stopped(network, source):
     deployment = follow(network, source, size=2).converge()
     promote(deployment)

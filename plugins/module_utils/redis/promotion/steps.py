@@ -214,6 +214,14 @@ class RecordOnReplicas(PromotionStep):
         return "wait for the replicas, and record the promotion on them"
 
     def apply(self, target: Servers) -> None:
+        # REPLICAOF NO ONE disconnects them, but before Redis 7.2 a background save keeps the sockets open until it
+        # ends (https://github.com/redis/redis/pull/11376).
+        new_id = topology.parse_node_state(target.follower.info("replication")).replication_id
+        for endpoint in self.endpoints:
+            with contextlib.suppress(*connection.ERRORS):
+                replica = target.connect(endpoint, topology.TIMEOUT)
+                if topology.parse_node_state(replica.info("replication")).replication_id != new_id:
+                    replica.execute_command("CLIENT", "KILL", "TYPE", "master")
         # The primary may reject writes until they are back, and CONFIG REWRITE blocks a replica on a busy disk.
         wait.until(
             lambda: {*self.endpoints} <= {*topology.parse_node_state(target.follower.info()).replicas}, REPLICAS_SECONDS
