@@ -53,6 +53,13 @@ rejects_hba_fields_conflicting_with_connection_type:
     - [CITUS_HBA_LOCAL_WITH_ADDRESS, citus_hba, '[c]']
     - [CITUS_HBA_ADDRESS_MISSING, citus_hba, four, '[c]']
 
+rejects_relative_ca_directory:
+  hosts:
+    c:
+      says: {citus_ca_dir: secrets/ca}
+  errors:
+    - [VAR_INVALID_FORMAT, citus_ca_dir, '[c]']
+
 rejects_invalid_certificate_names:
   hosts:
     c:
