@@ -63,3 +63,14 @@ def test_hostile_name_is_reported_as_text_and_removed(network, name):
     deployment.converge()
     server.service.restart()
     assert list_names(server) == before
+
+
+def test_enabling_the_default_user_keeps_its_replacements_until_the_next_run(network):
+    deployment = SentinelDeployment(network, redis_default_user=False).converge()
+    first = deployment.instances[0]
+    users = first.call("ACL", "USERS")
+    deployment.variables["redis_default_user"] = True
+    first.configure()
+    assert first.call("ACL", "USERS") == users
+    deployment.converge().converge().wait_until_healthy()
+    assert {*first.call("ACL", "USERS")} < {*users}
