@@ -89,6 +89,8 @@ KNOWN_ERRORS = (
     ),
 )
 OWNER = re.compile(r": lchown \S+: invalid argument$")
+# A function and its source position in Go's stack trace, which follows an unexpected error.
+STACK_FRAME = re.compile(r"^\S+\n\t\S+:\d+$", re.MULTILINE)
 # Prefixes of output lines that do not explain the error.
 IGNORED_PREFIXES = ("Is there a repository", "lock was created at", "storage ID", "the `unlock` command")
 
@@ -199,6 +201,16 @@ class Restic:
             return False
         return True
 
+    def unlock(self) -> None:
+        """Remove old locks and the locks of dead local processes. Raises BackupFailed."""
+        try:
+            self.call("unlock", seconds=QUERY_TIMEOUT_SECONDS)
+        except NotReachable:
+            raise
+        except BackupFailed:
+            # restic 0.14 fails if another job removes a stale lock first (RemoveStaleLocks in internal/restic/lock.go).
+            self.call("unlock", seconds=QUERY_TIMEOUT_SECONDS)
+
     def snapshots(self, series: str) -> list[Snapshot]:
         """Return the Redis snapshots whose restic host name is `series`."""
         output = self.call("snapshots", "--host", series, "--tag", "redis", "--json", seconds=QUERY_TIMEOUT_SECONDS)
@@ -258,6 +270,7 @@ def _summarize_errors(text: str) -> str:
 
     For an SFTP repository, only the message from ssh gives the cause.
     """
+    text = STACK_FRAME.sub("", text)
     lines = [line.strip() for line in text.splitlines() if line.strip() and not line.startswith(IGNORED_PREFIXES)]
     fatal = [line for line in lines if re.match(r"Fatal|Error", line)]
     ssh = [line for line in lines if line.startswith("subprocess ssh: ")]

@@ -288,3 +288,30 @@ def test_restic_backup_fails_on_ownership_errors(monkeypatch, tmp_path):
     found, _called = fake_restic(monkeypatch, tmp_path, (1, "", f"{CHOWN_ERROR}Fatal: There were 1 errors\n"))
     with pytest.raises(BackupFailed):
         found.call("backup", "1")
+
+
+LOCK_VANISHED = (
+    "remove /srv/backup/locks/35452df1: no such file or directory\n"
+    "github.com/restic/restic/internal/backend/local.(*Local).Remove\n"
+    "\tgithub.com/restic/restic/internal/backend/local/local.go:301\n"
+    "runtime.goexit\n\truntime/asm_amd64.s:1594\n"
+)
+
+
+def test_unlock_succeeds_if_another_job_removes_the_stale_lock_first(monkeypatch, tmp_path):
+    client, called = fake_restic(monkeypatch, tmp_path, (1, "", LOCK_VANISHED), (0, "", ""))
+    client.unlock()
+    assert len(called.commands) == 2
+
+
+def test_unlock_does_not_wait_twice_for_an_unreachable_repository(monkeypatch, tmp_path):
+    client, called = fake_restic(monkeypatch, tmp_path, (1, "", UNREACHABLE[0]))
+    with pytest.raises(NotReachable):
+        client.unlock()
+    assert len(called.commands) == 1
+
+
+def test_error_names_the_cause_instead_of_the_stack_trace(monkeypatch, tmp_path):
+    client, _called = fake_restic(monkeypatch, tmp_path, (1, "", LOCK_VANISHED))
+    with pytest.raises(BackupFailed, match="locks/35452df1"):
+        client.call("unlock")

@@ -15,7 +15,7 @@ from ...redis.connection import LibraryClient
 from ...redis.modules import Modules
 from ...redis.topology import Node
 from .. import job
-from ..restic import QUERY_TIMEOUT_SECONDS, Restic
+from ..restic import Restic
 
 # Working directories that a job deletes when it ends.
 WORK_DIRS = ("copy", "verify", "source")
@@ -170,13 +170,10 @@ class Job(job.Job[Config, State]):
                 fs.rmtree(self.path("source"), ignore_errors=True)
 
     def clean(self) -> None:
-        """Remove the working files and the repository lock of a killed job.
-
-        `restic unlock` removes only old locks and locks of dead local processes.
-        """
+        """Remove the working files and the repository lock of a killed job."""
         for name in WORK_DIRS:
             fs.rmtree(self.path(name), ignore_errors=True)
-        self.restic.call("unlock", seconds=QUERY_TIMEOUT_SECONDS)
+        self.restic.unlock()
 
 
 class _RemoteNodeJob(Job):
