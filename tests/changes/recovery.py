@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import json
 import math
 import re
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import faults
@@ -17,7 +18,7 @@ from batches import build_batches, merge_steps
 from checks import Session, list_restarted, raise_if_any, settle
 from promises import ROOT
 from stack import REVERT, Run, Stack
-from table import CITUS, RESTART, STACKS, WORKERS, Step
+from table import CITUS, RESTART, STACKS, WORKERS, Case, Step
 
 # These rows run as part of a restore, which needs a scale-out too.
 SCALE_OUT = build_batches(CITUS)["scale-out"]
@@ -128,3 +129,10 @@ def stop_and_start_everything(session: Session) -> None:
 # By stack.
 PROCEDURES = {stack: [stop_and_start_everything] for stack in STACKS}
 PROCEDURES[CITUS] += [restore_to_before_a_scale_out_and_undo, roll_back_a_restore]
+
+
+def build_schedule(stack: str) -> dict[str, list[Case] | Callable[[Session], None]]:
+    """Return a stack's batches and then its recovery procedures, by name."""
+    batches = {name: batch for name, batch in build_batches(stack).items() if batch != SCALE_OUT}
+    # pytest would reorder the tests of stacks that share one parameter object.
+    return batches | {procedure.__name__: functools.partial(procedure) for procedure in PROCEDURES[stack]}

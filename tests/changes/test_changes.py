@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import contextlib
-import functools
 from collections.abc import Iterator
 
 import citus_packages
 import pytest
-from batches import build_batches, merge_steps
+from batches import merge_steps
 from checks import Session
-from recovery import PROCEDURES, SCALE_OUT
+from parts import split_into_parts
+from recovery import build_schedule
 from stack import REVERT, Stack, open_project
 from table import CASES, STACKS
 
@@ -64,15 +64,12 @@ def lab(request, project, pytestconfig):
     return Lab(stack, pytestconfig.getoption("keep"))
 
 
-def list_batches():
-    """Yield each stack's batches and then its recovery procedures, so that all of them use the same hosts."""
+def list_batches(selected_part):
     for stack in STACKS:
-        for name, batch in build_batches(stack).items():
-            if batch != SCALE_OUT:
-                yield pytest.param(stack, batch, id=f"{stack}:{name}")
-        for procedure in PROCEDURES[stack]:
-            # pytest would reorder the tests of stacks that share one parameter object.
-            yield pytest.param(stack, functools.partial(procedure), id=f"{stack}:{procedure.__name__}")
+        schedule = build_schedule(stack)
+        for part, names in split_into_parts(stack, list(schedule)).items():
+            if selected_part in (None, part):
+                yield from (pytest.param(stack, schedule[name], id=f"{stack}:{name}") for name in names)
 
 
 def select_rows(names):
@@ -84,13 +81,13 @@ def select_rows(names):
 
 def pytest_generate_tests(metafunc):
     names = metafunc.config.getoption("row")
-    batches = select_rows(names) if names else list(list_batches())
+    batches = select_rows(names) if names else list(list_batches(metafunc.config.getoption("part")))
     metafunc.parametrize(("lab", "batch"), batches, indirect=["lab"], scope="module")
 
 
-def test_change_has_the_promised_effect(lab, batch, pytestconfig):
+def test_change_has_the_promised_effect(lab, batch, pytestconfig, request):
     with lab.use_session() as session:
-        session.saves_runs = not pytestconfig.getoption("row")
+        session.saves_runs = not pytestconfig.getoption("row") and request.node is not request.session.items[-1]
         if callable(batch):
             batch(session)
             return

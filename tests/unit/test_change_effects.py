@@ -6,7 +6,9 @@ import itertools
 import pytest
 from batches import MEMBERS, build_batches, merge_steps
 from checks import check_revert
+from parts import PARTS, split_into_parts
 from promises import Promise, read_entries
+from recovery import build_schedule
 from soak import FAULTS, draw_steps
 from stack import REVERT, Snapshot
 from table import CASES, REFUSED, STACKS, UNTESTED
@@ -41,6 +43,22 @@ def test_batches_make_every_edit_of_every_case_with_its_own_effect(stack):
     merged = [step for batch in build_batches(stack).values() for step in merge_steps(batch)]
     assert list_edits(merged) == list_edits(step for case in cases for step in case.steps)
     assert set(itertools.chain(*MEMBERS[stack].values())) <= {case.name for case in cases}
+
+
+@pytest.mark.parametrize("stack", STACKS)
+def test_every_batch_and_procedure_is_in_exactly_one_part(stack):
+    names = list(build_schedule(stack))
+    parts = split_into_parts(stack, names)
+    assert list(itertools.chain(*parts.values())) == names
+    assert all(parts.values())
+
+
+@pytest.mark.parametrize("part", PARTS)
+def test_no_part_ends_with_a_refusal_which_would_drop_deferred_runs(part):
+    stack = part.partition(":")[0]
+    schedule = build_schedule(stack)
+    last = schedule[split_into_parts(stack, list(schedule))[part][-1]]
+    assert callable(last) or merge_steps(last)[-1].effect != REFUSED
 
 
 def test_soak_draws_every_case_and_fault_in_an_order_that_depends_only_on_the_seed():
