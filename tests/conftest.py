@@ -40,3 +40,7 @@ def pytest_runtest_logreport(report: pytest.TestReport) -> None:
             reason = report.longrepr[2].removeprefix("Skipped: ") if isinstance(report.longrepr, tuple) else ""
             fields = (f"{report.duration:.2f}", report.when, report.outcome, report.nodeid, " ".join(reason.split()))
             print(*fields, sep="\t", file=file)
+        # pytest prints tracebacks only at its end.
+        if report.failed:
+            with open(os.environ.get("CISTERN_TEST_FAILURES", os.devnull), "a", encoding="utf-8") as file:
+                print(f"FAILED {report.nodeid}\n{report.longreprtext}\n", file=file)

@@ -52,6 +52,7 @@ class Stage:
     An earlier pass counts only with the same `settings` and the same files. `inputs` has the path prefixes of the
     stage's own files, by default all. The directory `reports` receives its output and the durations of its tests.
     `outcomes` counts its tests as "passed", "failed" or "skipped: REASON". With a `skip_reason`, it does not run.
+    Stages with the same `resource`, such as hosts with fixed addresses, never run at the same time.
     """
 
     name: str
@@ -65,6 +66,10 @@ class Stage:
     reports: Path | None = None
     outcomes: Counter[str] = dataclasses.field(default_factory=Counter)
     skip_reason: str = ""
+    resource: str = ""
+
+    def __post_init__(self) -> None:
+        self.resource = self.resource or self.name
 
     @property
     def result(self):
@@ -89,7 +94,8 @@ class Stage:
         pipes = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         try:
             durations = self._create_report("tsv")
-            environment = {**os.environ, "CISTERN_TEST_DURATIONS": durations}
+            failures = self._create_report("failures")
+            environment = {**os.environ, "CISTERN_TEST_DURATIONS": durations, "CISTERN_TEST_FAILURES": failures}
             with (
                 open(self._create_report("log"), "w", buffering=1, encoding="utf-8") as log,
                 subprocess.Popen(self.command, text=True, errors="replace", env=environment, **pipes) as process,
@@ -170,13 +176,21 @@ def read_clean_commit(repository: Path) -> str:
 
 
 def run_stages(stages, jobs, on_finish=lambda _stage: None):
-    """Run the unfinished stages in order, `jobs` at a time. A failure does not stop the others; an interrupt does."""
-    stages = [stage for stage in stages if stage.exit_code is None and not stage.skip_reason]
-    started, stream = time.monotonic(), len(stages) == 1
+    """Run the unfinished stages, `jobs` at a time. A failure does not stop the others; an interrupt does.
+
+    A free job takes the first stage whose resource is not in use.
+    """
+    waiting = [stage for stage in stages if stage.exit_code is None and not stage.skip_reason]
+    started = time.monotonic()
+    stream = len({stage.resource for stage in waiting}) == 1
+    pending = {}
     with ThreadPoolExecutor(jobs) as pool:
-        pending = {pool.submit(stage.run, stream): stage for stage in stages}
         try:
-            while pending:
+            while waiting or pending:
+                for stage in list(waiting):
+                    if len(pending) < jobs and all(stage.resource != other.resource for other in pending.values()):
+                        waiting.remove(stage)
+                        pending[pool.submit(stage.run, stream)] = stage
                 interval = max(PROGRESS_INTERVAL, (time.monotonic() - started) / 4)
                 finished = wait(pending, interval, FIRST_COMPLETED).done
                 elapsed = format_duration(time.monotonic() - started)
@@ -185,7 +199,7 @@ def run_stages(stages, jobs, on_finish=lambda _stage: None):
                     log = f"; see {stage.locate_report('log')}" if stage.exit_code != 0 else ""
                     print(f"{elapsed} {stage.name}: {stage.result}{log}", flush=True)
                 if not finished:
-                    running = ", ".join(stage.name for future, stage in pending.items() if future.running())
+                    running = ", ".join(stage.name for stage in pending.values())
                     print(f"{elapsed} running: {running}", flush=True)
         except KeyboardInterrupt:
             pool.shutdown(cancel_futures=True)

@@ -28,6 +28,17 @@ def test_suite_runner_fails_if_it_ran_no_stages():
     assert print_summary([]) == 1
 
 
+def test_stage_whose_hosts_are_busy_waits_without_occupying_a_job(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    stages = [
+        build_stage("first", "timeout 30 sh -c 'until [ -e other ]; do sleep .05; done' && touch first", resource="a"),
+        build_stage("second", "test -e first", resource="a"),
+        build_stage("other", "touch other"),
+    ]
+    run_stages(stages, jobs=2)
+    assert [stage.exit_code for stage in stages] == [0, 0, 0]
+
+
 @pytest.fixture
 def checkout(tmp_path):
     path = tmp_path / "checkout"
