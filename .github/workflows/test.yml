@@ -15,56 +15,26 @@ env:
   CITUS_TEST_REQUIRE_REAL: '1'
   # Fail instead of skipping stages when containers cannot run.
   LAB_REQUIRE_HOSTS: '1'
+  # Name only single files in lab/.state, which also contains private keys.
+  LOGS: |
+    reports/stages
+    lab/.state/changes/*/ansible.log
 
 jobs:
   test:
+    name: make test on Ubuntu 24.04, with Ubuntu 24.04 and Debian 12 hosts
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
       - run: make test
-
-  # The stages of `make test-all` other than the scenarios.
-  remaining-stages:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v7
-      - name: Install micromamba, which provides newer servers
-        uses: mamba-org/setup-micromamba@v3
-      - run: make setup-test
-      # The tests of privilege boundaries require root.
-      - run: sudo --preserve-env env "PATH=$PATH" tests/run --all --jobs 3 --skip molecule --skip oldest --skip changes
-
-  changes:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 240
-    strategy:
-      fail-fast: false
-      matrix:
-        stack: [standalone, sentinel, cluster, citus]
-    env:
-      SOAK: ${{ matrix.stack }}
-    steps:
-      - uses: actions/checkout@v7
-      - run: make setup-test
-      - run: tests/run "changes:$SOAK"
-      - run: make soak
-        if: matrix.stack != 'standalone'
-
-  # The versions of Ansible and its collections that Ubuntu 24.04 packages.
-  oldest-ansible:
-    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    steps:
-      - uses: actions/checkout@v7
-      - name: Install micromamba, which provides Python
-        uses: mamba-org/setup-micromamba@v3
-      - run: make setup-test
-      - run: tests/run oldest
+        timeout-minutes: 45
+      - name: Upload the logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-test
+          path: ${{ env.LOGS }}
+          include-hidden-files: true
 
   molecule:
     name: molecule test on ${{ matrix.image }}
@@ -81,48 +51,65 @@ jobs:
       - run: make setup
       - run: . .venv/bin/activate && molecule test
 
-  list-scenarios:
+  list-stages:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-24.04
     outputs:
-      names: ${{ steps.list.outputs.names }}
+      jobs: ${{ steps.list.outputs.jobs }}
     steps:
       - uses: actions/checkout@v7
       - id: list
         run: |
-          names=$(jq --null-input --compact-output '$ARGS.positional | map(split("/")[1])' --args molecule/*/molecule.yml)
-          echo "names=$names" >> "$GITHUB_OUTPUT"
+          jobs=$(tests/run --all --list)
+          echo "jobs=$jobs" >> "$GITHUB_OUTPUT"
 
-  scenario:
-    name: ${{ matrix.scenario }} on ${{ matrix.suite }}
-    needs: list-scenarios
+  stage:
+    # A stage without hosts tests the runner's system.
+    name: ${{ matrix.stage }} on ${{ matrix.systems || 'Ubuntu 24.04' }}
+    needs: list-stages
     runs-on: ubuntu-24.04
-    timeout-minutes: 240
     strategy:
       fail-fast: false
       matrix:
-        scenario: ${{ fromJSON(needs.list-scenarios.outputs.names) }}
-        suite: [noble]  # Ubuntu 24.04
-        exclude:
-          # The job `molecule` runs this one.
-          - {scenario: default}
-          # These scenarios test the Redis versions of specific Debian releases.
-          - {scenario: redis_cluster}
-          - {scenario: redis_oldest}
-          # This scenario imitates the packages of packages.redis.io for Debian 12.
-          - {scenario: redis_packages}
-        # Ubuntu 22.04 has Redis 6.0. The other scenarios use features of Redis 7.
-        include:
-          - {scenario: citus, suite: jammy}
-          - {scenario: redis_cluster, suite: trixie}
-          - {scenario: redis_oldest, suite: bullseye}
-          - {scenario: redis_packages, suite: bookworm}
+        include: ${{ fromJSON(needs.list-stages.outputs.jobs) }}
     env:
-      LAB_SUITE: ${{ matrix.suite }}
-      S: ${{ matrix.scenario }}
+      STAGE: ${{ matrix.stage }}
+      LAB_SUITE: ${{ matrix.lab_suite }}
     steps:
       - uses: actions/checkout@v7
-      - name: Install micromamba, which provides a newer Redis
-        if: matrix.scenario == 'redis_cluster'
+      - name: Install micromamba, which provides other versions of Python and the servers
         uses: mamba-org/setup-micromamba@v3
-      - run: make molecule
+      - run: make setup-test
+        timeout-minutes: 30
+      # The tests of privilege boundaries require root. Unlike a job's timeout, that of a step lets the upload run.
+      - run: sudo --preserve-env env "PATH=$PATH" tests/run "$STAGE"
+        timeout-minutes: 90
+      - name: Upload the logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-stage-${{ strategy.job-index }}
+          path: ${{ env.LOGS }}
+          include-hidden-files: true
+
+  soak:
+    name: soak of ${{ matrix.stack }} on ${{ matrix.stack == 'citus' && 'Debian 13' || 'Debian 12' }}
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    strategy:
+      fail-fast: false
+      matrix:
+        stack: [sentinel, cluster, citus]
+    env:
+      SOAK: ${{ matrix.stack }}
+    steps:
+      - uses: actions/checkout@v7
+      - run: make soak
+        timeout-minutes: 90
+      - name: Upload the logs
+        if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: logs-soak-${{ matrix.stack }}
+          path: ${{ env.LOGS }}
+          include-hidden-files: true
