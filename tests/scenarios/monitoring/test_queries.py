@@ -37,7 +37,7 @@ def test_dashboard_queries_return_data_under_load(all_instances, inventory, prim
                 f"--ansible-inventory={inventory}",
             ],
             cwd=instances.ROOT,
-            env={**os.environ, "EVERY_PART": "1,Redis Cluster,Citus standby,proxy,external primary"},
+            env={**os.environ, "EVERY_PART": "1,Redis Cluster,Citus standby,PgBouncer,proxy,external primary"},
             capture_output=True,
             text=True,
             check=False,

@@ -41,7 +41,7 @@ def hosts(machines, prometheus_host):
     return {
         "CertificateExpiring": machines["coordinator"],
         **dict.fromkeys(("Redis", "Cache", "Node"), machines["redis1"]),
-        **dict.fromkeys(("Citus", "Postgresql"), machines["coordinator"]),
+        **dict.fromkeys(("Citus", "Postgresql", "Pgbouncer"), machines["coordinator"]),
         **dict.fromkeys(("Alertmanager", "Prometheus", "Monitoring", "Watchdog"), prometheus_host),
     }
 

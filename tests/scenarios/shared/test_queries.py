@@ -26,7 +26,8 @@ EXPECTED_EMPTY = {
     "the exporter in Debian 12 and Ubuntu 24.04 lacks this metric": [r"^redis_max_clients"],
     "no write is rejected": [r"^redis_errors_total\{.*NOREPLICAS"],
     "no alert is firing": [r"^ALERTS\{"],
-    "no shard is being moved": [r"pg_replication_slots_pg_wal_lsn_diff"],
+    "no shard is being moved": [r"pg_replication_slots_pg_wal_lsn_diff", r"^citus_slot_usage_ratio"],
+    "no transaction is prepared": [r"^citus_prepared_age_seconds"],
 }
 # {optional component: (pattern of the queries that need it, query that detects it)}
 OPTIONAL_COMPONENTS = {
@@ -35,6 +36,7 @@ OPTIONAL_COMPONENTS = {
         r"citus_ha_|citus_group!=|patroni@|\b(patroni|etcd)_|job=~?.(patroni|etcd)",
         'up{job="postgresql", citus_group!=""}',
     ),
+    "PgBouncer": (r"citus_pool_", "cistern:citus_pool_size"),
     "proxy": (r'job="proxy"', 'up{job="proxy"}'),
     "Sentinel": (r"sentinel", 'up{job="sentinel"}'),
     "Redis Cluster": (r"redis_(cluster|nodes|slots|shard)_|redis_nodes", "cistern:redis_nodes"),
@@ -168,6 +170,6 @@ def test_list_of_promql_queries_allowed_to_return_no_data_is_short_and_has_no_un
     expressions = [*QUERIES.values(), *queries.index_selectors()]
     patterns = [pattern for each in EXPECTED_EMPTY.values() for pattern in each]
     assert [pattern for pattern in patterns if not any(re.search(pattern, expr) for expr in expressions)] == []
-    assert len(EXPECTED_EMPTY) <= 6 and sum(bool(find_empty_reason(expr)) for expr in expressions) <= 0.1 * len(
+    assert len(EXPECTED_EMPTY) <= 7 and sum(bool(find_empty_reason(expr)) for expr in expressions) <= 0.1 * len(
         expressions
     )
