@@ -11,7 +11,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.conf_syntax imp
 from leaks import count_occurrences
 
 # The minimum Redis version of baseline directives. The role omits them on older servers.
-MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2)}
+MINIMUM_VERSIONS = {"cluster-ping-interval": (7, 2), "replica-ignore-disk-write-errors": (7, 0)}
 
 
 @pytest.mark.smoke
