@@ -28,13 +28,13 @@ MEMBERS = {
             "redis_sentinel_port-sentinel-restart",
             "redis_sentinel_anonymous_discovery-sentinel-restart",
         ],
-        "restart": ["redis_proxy_listeners-restart"],
+        "restart": ["redis_proxy_listeners-restart", "redis_proxy_bind-restart"],
     },
     CLUSTER: {"live": ["redis_password"]},
     CITUS: {
         "live": ["citus_password", "citus_pgbouncer"],
         # The second row begins after the workers have joined.
-        "scale-out": ["citus_node_state", "citus_restart_policy"],
+        "scale-out": ["citus_node_state", "citus_postgres_uid"],
         "restart": ["citus_proxy_port-restart", "citus_backup-deleted-restart"],
         "instance-refused": ["citus_instance-deleted-refused", "postgresql_version-refused"],
         "installation-refused": ["citus_data_dir-refused", "citus_version-refused"],
@@ -71,7 +71,7 @@ def combine(steps: Sequence[Step]) -> Step:
     return Step(
         effect=effect,
         edits={key: value for step in steps for key, value in step.edits.items()},
-        shows=[text for step in steps for text in step.shows],
+        shows={key: text for step in steps for key, text in step.shows.items()},
         operation=steps[0].operation,
         arguments={key: value for step in steps for key, value in step.arguments.items()},
         prepare="; ".join(step.prepare for step in steps if step.prepare),

@@ -9,7 +9,7 @@ import json
 import os
 import re
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime
 from urllib.parse import urlencode
@@ -29,14 +29,17 @@ TOLERATED_FAILURES = 2
 SETTLE_SECONDS = 180
 # No revert drops these objects, so a repeated row finds them.
 KEPT_DATA = ("table ", "extension ")
+# Patroni's copies of the files from before the latest start.
+OLD_COPY = re.compile(r" /etc/postgresql/\S+\.backup: ")
 # Facts that the servers change by themselves, or that depend on which one is the primary.
 VOLATILE = re.compile(
     r": (replicaof|slaveof)\b"
     r"|: sentinel (monitor|known-\w+|\w+-epoch) "
     r"|: (setting )?(primary_conninfo|primary_slot_name|synchronous_standby_names|restore_command|recovery_target\w*)\b"
     r"|: setting (transaction_read_only|in_hot_standby) |/postgresql\.conf: # recovery\.conf$"
-    # Patroni's copies of the files from before the latest start.
-    r"| /etc/postgresql/\S+\.backup: "
+    rf"|{OLD_COPY.pattern}"
+    # A certificate keeps its validity until it is renewed.
+    r"|\.crt: valid for "
     # PgBouncer listens only on the primary. Its unit and its port in the configuration are compared on all members.
     r"| listener 10\.\S+:643\d: "
 )
@@ -83,17 +86,26 @@ def check_refusal(step: Step, old: dict, new: dict, done: Run) -> Iterator[str]:
                 yield f"effect: the refusal does not name {word}: {done.failure}"
 
 
-def check_effect(step: Step, shows: list[str], before: Snapshot, after: Snapshot) -> Iterator[str]:
+def check_effect(step: Step, before: Snapshot, after: Snapshot) -> Iterator[str]:
     may_restart = {RESTART: "", SENTINEL_RESTART: "sentinel"}.get(step.effect, "^$")
     if restarted := [server for server in list_restarted(before, after) if not re.search(may_restart, server)]:
         yield f"effect: restarted {restarted}"
     if step.effect == REFUSED:
         yield from (f"effect: the refused run changed {line}" for line in list_differences(before, after))
-    for text in shows:
-        if not any(text in fact for fact in after.facts):
-            yield f"effect: no machine shows {text!r}"
-        elif not text.startswith(KEPT_DATA) and all(fact in before.facts for fact in after.facts if text in fact):
-            yield f"effect: {text!r} was already there, so the table's row proves nothing"
+
+
+def is_shown(evidence: str, facts: set[str]) -> bool:
+    """Step describes the syntax of `evidence`."""
+    pattern = re.compile(".*".join(map(re.escape, evidence.removeprefix("not ").split("*"))))
+    return any(pattern.search(fact) and not OLD_COPY.search(fact) for fact in facts) != evidence.startswith("not ")
+
+
+def check_evidence(shows: Mapping[str, str], before: Snapshot, after: Snapshot, reports: str) -> Iterator[str]:
+    for key, text in shows.items():
+        if is_shown(text, before.facts) and not text.startswith(KEPT_DATA):
+            yield f"table: {text!r} was true before the change of {key}, so it proves nothing"
+        elif not is_shown(text, after.facts | set(reports.splitlines())):
+            yield f"effect: {key} is not in force: expected {text!r}"
 
 
 def check_prediction(predicted: Run, done: Run, restarted: list[str]) -> Iterator[str]:
@@ -317,6 +329,7 @@ class Session:
             stack.machines[11].run(step.prepare)
         with self.write_as_both_users() as both:
             before = self.latest = stack.take_snapshot()
+            earlier_reports = self.reports
             if step.effect == REFUSED:
                 problems = self._run_refused(step)
             else:
@@ -327,7 +340,9 @@ class Session:
             defers_runs = self.saves_runs and is_routine and step.effect != RESTART and inventory in self.snapshots
             if is_routine and not defers_runs:
                 problems += check_idempotence(stack)
-            problems += [*check_effect(step, stack.expand(step.shows), before, after), *check_bystander(before, after)]
+            problems += [*check_effect(step, before, after), *check_bystander(before, after)]
+            reports = self.reports.removeprefix(earlier_reports)
+            problems += check_evidence(stack.expand(step.shows), before, after, reports)
             unchanged = [user for user in both if user.login in users.list_logins(stack)]
             for user in unchanged if step.effect != RESTART and not step.operation else []:
                 if (count := users.count_longest_outage(user)) > TOLERATED_FAILURES:
@@ -341,6 +356,20 @@ class Session:
         raise_if_any(problems)
         return unchanged
 
+    def require_failure_without_edits(self, step: Step) -> None:
+        """Make the step's run as if Cistern ignored its variables. The step's own check must report each of them."""
+        stack = self.stack
+        before = stack.take_snapshot()
+        done = stack.run("", "-e", json.dumps(step.arguments))
+        assert done.code == 0, done.failure
+        if step.effect == REFUSED:
+            expected, problems = 1, list(check_refusal(step, {}, {}, done))
+        else:
+            expected = len(step.edits)
+            problems = list(check_evidence(stack.expand(step.shows), before, stack.take_snapshot(), done.reports))
+        print(*problems, sep="\n", flush=True)
+        assert [problem.partition(":")[0] for problem in problems] == ["effect"] * expected, describe(step)
+
     def _predict_and_run(self, step: Step) -> tuple[Run, list[str]]:
         stack, before = self.stack, self.latest
         options = ("-e", json.dumps(step.arguments))
@@ -353,7 +382,7 @@ class Session:
         problems += check_prediction(predicted, done, list_restarted(before, self.latest))
         if done.code and step.effect != REFUSED:
             problems.append(f"effect: the run failed: {done.failure}")
-        self.reports += "".join(re.findall(r".*(?:note:|warning:|\[WARNING\]).*\n", done.output))
+        self.reports += done.reports
         return done, problems
 
     def _run_routine(self, step: Step, interrupt: Callable[[Stack], None] | None) -> list[str]:

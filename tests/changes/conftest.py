@@ -11,3 +11,4 @@ def pytest_addoption(parser):
     parser.addoption("--keep", action="store_true", help="reuse and keep the hosts")
     parser.addoption("--part", choices=list(PARTS), help="run only this part of the stage")
     parser.addoption("--row", action="append", metavar="STACK:NAME", help="run only this row of table.py; repeatable")
+    parser.addoption("--ignore-edits", action="store_true", help="require each --row to fail without its first edits")

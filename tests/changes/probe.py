@@ -12,6 +12,7 @@ import os
 import pwd
 import re
 import shlex
+import ssl
 import subprocess
 from pathlib import Path
 
@@ -50,6 +51,15 @@ def add(kind, subject, details):
         facts.append(f"{kind} {subject}: {detail}")
 
 
+def read_certificate(path):
+    lines = run("openssl", "x509", "-noout", "-dates", "-ext", "subjectAltName", "-in", path)
+    dates = [line for line in lines if line.startswith(("notBefore=", "notAfter="))]
+    add("line", path, [line for line in lines if line not in dates])
+    if dates:
+        start, end = (ssl.cert_time_to_seconds(line.partition("=")[2]) for line in dates)
+        add("line", path, [f"valid for {round((end - start) / 86400)} days"])
+
+
 def read_files():
     for top in ("/etc", "/srv", "/opt"):
         for directory, children, names in os.walk(top):
@@ -65,7 +75,7 @@ def read_files():
                 if OWN_FILE.search(str(path)) or "Written by Cistern" in text[:500] or "/prometheus/" in str(path):
                     add("file", path, [f"{path.owner()}:{path.group()} {path.stat().st_mode & 0o7777:o}"])
                     if path.suffix == ".crt":
-                        add("line", path, run("openssl", "x509", "-noout", "-ext", "subjectAltName", "-in", path))
+                        read_certificate(path)
                     elif path.name == "sentinel.conf":  # Sentinel rewrites the quotes and comments.
                         add("line", path, [" ".join(shlex.split(line, comments=line[:1] == "#")) for line in lines])
                     elif "-----BEGIN" not in text and not UNREAD_FILE.search(str(path)):

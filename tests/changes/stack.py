@@ -79,6 +79,11 @@ class Run:
         return re.findall(r"^  (\S+: \[\w+\] .*)", self.output, re.MULTILINE)
 
     @property
+    def reports(self) -> str:
+        """The lines with notes and warnings."""
+        return "".join(re.findall(r".*(?:note:|warning:|\[WARNING\]).*\n", self.output))
+
+    @property
     def failure(self) -> str:
         """The results of the first failed task."""
         found = re.search(r"^(?:fatal|failed): .*?(?=^TASK |^PLAY |\Z)", self.output, re.MULTILINE | re.DOTALL)

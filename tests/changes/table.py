@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import enum
 import functools
+import hashlib
 from collections.abc import Mapping, Sequence
 
 from promises import Promise, get_entry
@@ -34,14 +35,15 @@ EFFECTS |= dict.fromkeys((Promise.OPERATION, Promise.CONFIRMATION, Promise.FIXED
 class Step:
     """Edit the inventory and make a routine run, or run an operation and then edit the inventory.
 
-    `edits` is {variable: value} and {"group/host": host variables}. Each text in `shows` must be in a fact of probe.py
-    afterwards. `prepare` is a shell command for the machine of node1. `runs` is the number of routine runs that the
-    documentation prescribes. `arguments` are passed with -e.
+    `edits` is {variable: value} and {"group/host": host variables}. `shows` has the evidence for each edit: a text
+    that no fact of probe.py contains before the step, and that a fact or a warning contains after it. The prefix `not `
+    reverses that, and `*` matches any text. `prepare` is a shell command for the machine of node1. `runs` is the number
+    of routine runs that the documentation prescribes. `arguments` are passed with -e.
     """
 
     effect: Effect
     edits: Mapping[str, object] = dataclasses.field(default_factory=dict)
-    shows: Sequence[str] = ()
+    shows: Mapping[str, str] = dataclasses.field(default_factory=dict)
     operation: str = ""
     arguments: Mapping[str, object] = dataclasses.field(default_factory=dict)
     prepare: str = ""
@@ -68,8 +70,7 @@ def change(stack: str, variable: str, *values, shows="", effect=None, alone=Fals
     """Give a variable each of the values in turn, and then revert it. `{}` in `shows` stands for the value."""
     effect = effect or EFFECTS[get_entry(variable).promise]
     steps = [
-        Step(effect, {variable: value}, [shows.format(value)] if shows and value != DELETE else [], runs=runs)
-        for value in values
+        Step(effect, {variable: value}, {variable: shows.format(value)} if shows else {}, runs=runs) for value in values
     ]
     if effect != REFUSED:
         steps.append(Step(effect, {variable: REVERT}, runs=runs))
@@ -82,9 +83,16 @@ def operate(stack: str, operation: str, effect: Effect, target: str = "orders", 
     return Case(operation, stack, [step])
 
 
-def switch(stack: str, edits: Mapping[str, object], shows: Sequence[str]) -> Case:
-    """Enable a feature that needs several variables, and delete them again."""
-    return Case(next(iter(edits)), stack, [Step(LIVE, edits, shows), Step(LIVE, dict.fromkeys(edits, REVERT))])
+def assign(effect: Effect, settings: Mapping[str, tuple[object, str]], **options) -> Step:
+    """`settings` is {variable: (value, evidence)}."""
+    edits = {key: value for key, (value, _) in settings.items()}
+    return Step(effect, edits, {key: text for key, (_, text) in settings.items()}, **options)
+
+
+def switch(stack: str, settings: Mapping[str, tuple[object, str]], effect=LIVE, alone=True, runs=1) -> Case:
+    """Set variables that take effect only together, and delete them again."""
+    steps = [assign(effect, settings, runs=runs), Step(effect, dict.fromkeys(settings, REVERT), runs=runs)]
+    return Case(next(iter(settings)), stack, steps, alone)
 
 
 SHOP = {"name": "shop", "password": "throw-away-1-of-the-shop"}
@@ -112,14 +120,32 @@ COPY = {
 }
 WORKERS = {f"citus_worker/node{number}": {"ansible_host": f"NET.1{number}", "citus_group": 2} for number in (5, 6)}
 
-TLS = {"redis_tls": "required", "redis_certificate_names": ["orders.example.com"], "redis_certificate_days": 90}
-POOL = {"citus_pgbouncer_pool_mode": "transaction", "citus_pgbouncer_pool_size": 23}
-POOL |= {"citus_pgbouncer_config": {"max_client_conn": 345}}
-RETENTION = {"monitoring_retention": "7d", "monitoring_retention_size": "2GB"}
-WARMING = {"cache_families": {"country": WARMED, "city": QUERIED}, "cache_metrics_rate": 1236}
-WARMING |= {"cache_warm_database": {"host": "NET.21", "name": "shop", "user": "reader"}, "cache_warm_rate": 1234}
-WARMING |= {"cache_warm_password": "throw-away-of-the-reader", "cache_warm_maxmemory_ratio": 0.75}
-WARMING |= {"cache_warm_timeout": 1235, "cache_warm_query_timeout": 123, "cache_metrics_interval": "17min"}
+NAMES = (["orders.example.com"], "DNS:orders.example.com")
+# A certificate is valid from the day before it is issued.
+DAYS = (90, "valid for 91 days")
+TLS = {"redis_tls": ("required", "redis: port 0"), "redis_certificate_names": NAMES, "redis_certificate_days": DAYS}
+PGBOUNCER = {"citus_pgbouncer": (True, "unit cistern-pgbouncer"), "citus_pgbouncer_port": (6434, ":6434: open")}
+POOL = {
+    "citus_pgbouncer_pool_mode": ("transaction", ": pool_mode = transaction"),
+    "citus_pgbouncer_pool_size": (23, "default_pool_size = 23"),
+    "citus_pgbouncer_config": ({"max_client_conn": 345}, "max_client_conn = 345"),
+}
+RETENTION = {
+    "monitoring_retention": ("7d", "retention.time=7d"),
+    "monitoring_retention_size": ("2GB", "retention.size=2GB"),
+}
+WARMING = {
+    "cache_families": ({"country": WARMED, "city": QUERIED}, "unit cistern-cache-warm-*@country.timer"),
+    "cache_events": ({"country_renamed": ["code"]}, 'policy.json: "country_renamed"'),
+    "cache_metrics_interval": ("17min", "OnUnitInactiveSec=17min"),
+    "cache_metrics_rate": (1236, '"rate": 1236'),
+    "cache_warm_database": ({"host": "NET.21", "name": "shop", "user": "reader"}, '"user": "reader"'),
+    "cache_warm_maxmemory_ratio": (0.75, '"maxmemory_ratio": 0.75'),
+    "cache_warm_password": ("throw-away-of-the-reader", "database-password: throw-away-of-the-reader"),
+    "cache_warm_query_timeout": (123, '"query_timeout": 123'),
+    "cache_warm_rate": (1234, '"rate": 1234'),
+    "cache_warm_timeout": (1235, '"timeout": 1235'),
+}
 
 
 def list_standalone_cases() -> list[Case]:
@@ -132,59 +158,60 @@ def list_standalone_cases() -> list[Case]:
         at("redis_host_config", {"timeout": 900}, shows="redis: timeout 900", effect=LIVE),
         at("redis_conf_template", "INVENTORY/redis.conf.j2", shows="redis: slowlog-max-len 77", effect=LIVE),
         Case("redis_users", STANDALONE, alone=False, steps=[
-            Step(LIVE, {"redis_users": [SHOP, REDIS_BILLING, AUDIT]}, ["user audit on"]),
-            Step(LIVE, {"redis_users": REVERT, "redis_users_policy": "exact"}),
+            Step(LIVE, {"redis_users": [SHOP, REDIS_BILLING, AUDIT]}, {"redis_users": "redis: user audit on"}),
+            Step(LIVE, {"redis_users": REVERT, "redis_users_policy": "exact"},
+                 {"redis_users_policy": "not redis: user audit on"}),
             Step(LIVE, {"redis_users_policy": REVERT}),
         ]),
-        at("redis_version", "7.0", shows="Pin: version", effect=LIVE),
+        at("redis_version", "7.0", shows=r"Pin: version *7\.0", effect=LIVE),
         at("redis_package_hold", True, shows="held: redis-server"),
-        at("redis_packaged_modules", False, effect=LIVE),
-        at("redis_unattended_upgrades", True),
-        at("redis_tune_kernel", False),
-        at("redis_insufficient_memory_action", "warn"),
-        at("redis_memory_headroom_percent", 40),
-        at("redis_restart_policy", "report"),
-        at("app_env", {"SHOP_THEME": "light"}, {"SHOP_THEME": "dark"}, shows="SHOP_THEME={0[SHOP_THEME]}"),
+        at("redis_unattended_upgrades", True, shows="not file /etc/apt/apt.conf.d/60cistern-redis:"),
+        at("redis_tune_kernel", False, shows="not file /etc/sysctl.d/60-redis.conf:"),
+        # The command runs only if the file changes.
+        Case("app_env", STANDALONE, alone=False, steps=[
+            assign(LIVE, {
+                "app_env": ({"SHOP_THEME": "light"}, "SHOP_THEME=light"),
+                "app_env_restart": ("touch /srv/shop/restarted", "file /srv/shop/restarted:"),
+            }),
+            assign(LIVE, {
+                "app_env": ({"SHOP_THEME": "dark"}, "SHOP_THEME=dark"),
+                "app_env_restart": ("rm -f /srv/shop/restarted", "not file /srv/shop/restarted:"),
+            }),
+            Step(LIVE, {"app_env": REVERT, "app_env_restart": REVERT}),
+        ]),
         at("app_env_redis_user", "billing", shows="billing:throw-away"),
-        at("app_env_primary", "node1"),
         at("app_env_redis_database", 3, shows=":6400/{}"),
         at("app_env_owner", "nobody", shows=".env: nobody:"),
-        at("app_env_group", "nogroup", shows=":nogroup 6"),
-        at("app_env_restart", "/bin/true"),
-        at("app_env_doctor_libraries", False),
+        at("app_env_group", "nogroup", shows=".env: *:nogroup 6"),
         at("cache_ttls", {"CACHE_TTL_PRICE": 60}, shows="CACHE_TTL_PRICE=60"),
-        at("cache_events", {"country_renamed": ["code"]}),
         at("firewall_allow", ["NET.1", "NET.98"], ["NET.1", "NET.99"], shows="{0[1]}"),
-        at("firewall_on_blocked_clients", "drop"),
+        at("firewall_source_addresses", ["NET.96"], shows="firewall rules: *{0[0]}"),
         at("monitoring_node_exporter_port", 9200, 9201, shows=":{}: open"),
         at("monitoring_redis_exporter_port", 9221, 9222, shows=":{}: open"),
         at("monitoring_prometheus_port", 9290, 9291, shows=":{}: open"),
         at("monitoring_alertmanager_port", 9293, 9294, shows=":{}: open"),
-        at("monitoring_bind", "NET.21"),
-        at("monitoring_environment", "blue", "green", shows="{}"),
+        at("monitoring_bind", "NET.21", shows="/usr/bin/prometheus *listen-address={}:"),
+        at("monitoring_environment", "blue", "green", shows='environment: "{}"'),
         at("monitoring_scrape_interval", "12s", shows="scrape_interval: {}"),
-        at("monitoring_thresholds", {"evictions": 4321}, shows="4321"),
+        at("monitoring_thresholds", {"evictions": 4321}, shows="threshold:evictions*4321"),
         at("monitoring_runbook_url", "https://wiki.example.com", shows="{}"),
         at("monitoring_rules", ["INVENTORY/rules.yml"], shows="ShopClosed"),
         at("monitoring_receivers", [RECEIVER], shows="127.0.0.1:9/alerts"),
-        at("monitoring_route", {"group_wait": "17s"}, shows="17s"),
-        at("doctor_thresholds", {"ping_ms": 50000}),
-        at("doctor_timeout", 120),
-        at("reboot_timeout", 900),
+        at("monitoring_route", {"group_wait": "17s"}, shows="group_wait: 17s"),
         at("redis_log_file", "/var/log/orders/redis.log", shows="redis: logfile {}"),
         at("redis_config", {"databases": 20}, shows="redis: databases 20", effect=RESTART),
         at("redis_port", 6402, shows="listener NET.11:{}", alone=True),
-        at("redis_backup", DELETE, alone=True),
-        at("cistern_firewall", False, alone=True),
+        at("redis_backup", DELETE, shows="not unit cistern-redis-backup*.timer", alone=True),
+        at("cistern_firewall", False, shows="not firewall rules: table inet cistern", alone=True),
         at("app_env_path", "/srv/shop/new.env", shows="file {}", alone=True),
-        switch(STANDALONE, WARMING, shows=["cistern-cache-warm", "1234", "1235", "1236", "17min"]),
+        switch(STANDALONE, WARMING),
         Case("redis_default_user", STANDALONE, [
-            Step(LIVE, {"redis_default_user": False}, ["redis: user default off"]),
+            assign(LIVE, {"redis_default_user": (False, "redis: user default off")}),
             Step(LIVE, {"redis_default_user": REVERT}, runs=2),
         ]),
         Case("monitoring_retention", STANDALONE, [
             Step(REFUSED, {"monitoring_retention": "7d"}),
-            Step(LIVE, RETENTION, ["retention.time=7d", "retention.size=2GB"], arguments={"cistern_confirm": "app1"}),
+            assign(LIVE, RETENTION, arguments={"cistern_confirm": "app1"}),
             Step(LIVE, dict.fromkeys(RETENTION, REVERT)),
         ]),
         Case("cistern_monitoring", STANDALONE, [
@@ -194,7 +221,7 @@ def list_standalone_cases() -> list[Case]:
             Step(LIVE, {"cistern_monitoring": REVERT}),
         ]),
         Case("redis_promote", STANDALONE, [
-            Step(LIVE, {"redis/copy1": COPY}, ["replicaof NET.11 7000"], prepare=f"systemctl stop source; {SOURCE}"),
+            assign(LIVE, {"redis/copy1": (COPY, "replicaof NET.11 7000")}, prepare=f"systemctl stop source; {SOURCE}"),
             Step(LIVE, operation="redis_promote", arguments={"cistern_target": "copy"}),
             Step(LIVE, {"redis/copy1": REVERT}, operation="redis_remove", arguments=removal),
             Step(LIVE, prepare="systemctl stop source"),
@@ -214,35 +241,33 @@ def list_standalone_cases() -> list[Case]:
 def list_sentinel_cases() -> list[Case]:
     at = functools.partial(change, SENTINEL)
     on_sentinels = functools.partial(at, effect=SENTINEL_RESTART)
+    sentinel_password = "throw-away-2-of-the-sentinels"
+    digest = hashlib.sha256(sentinel_password.encode()).hexdigest()
     new_shop = SHOP | {"password": "throw-away-2-of-the-shop"}
     return [
         at("redis_config", {"hz": 20}, shows="redis: hz 20", effect=LIVE),
         # Alone, because this quorum prevents the failover from a dead machine.
-        at("redis_sentinel_quorum", 3, shows="6400 3", alone=True),
+        at("redis_sentinel_quorum", 3, shows="sentinel monitor orders * 6400 3", alone=True),
         at("redis_sentinel_config", {"failover-timeout": 45000}, shows="failover-timeout orders 45000"),
-        at("redis_sentinel_deployments", ["orders"]),
-        at("redis_initial_primary", "node3"),
         at("redis_start_guard_timeout", 47, shows='"timeout": 47'),
         at("redis_proxy_max_connections", 1234, shows="maxconn 1334"),
         at("redis_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("redis_proxy_metrics_port", 8415, shows=":{}: open"),
-        at("monitoring_scrape_sentinels", False),
+        at("monitoring_scrape_sentinels", False, shows="not /sentinel.json: *:2640"),
         on_sentinels("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="{}"),
-        on_sentinels("redis_sentinel_notification_script", "INVENTORY/notify.sh", shows="notification-script"),
-        on_sentinels("redis_sentinel_reconfig_script", "INVENTORY/notify.sh", shows="client-reconfig-script"),
+        on_sentinels("redis_sentinel_notification_script", "INVENTORY/notify.sh", shows="notification-script orders"),
+        on_sentinels("redis_sentinel_reconfig_script", "INVENTORY/notify.sh", shows="reconfig-script orders"),
         on_sentinels("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:2640"),
         at("redis_log_file", "/var/log/orders/redis.log", shows="redis: logfile {}"),
         at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
-        at("redis_sentinel_password", "throw-away-2-of-the-sentinels", alone=True),
+        at("redis_sentinel_password", sentinel_password, shows=f"user default on *#{digest}", alone=True),
         at("redis_sentinel_admin_password", "throw-away-of-the-sentinel-admin", shows="{}", alone=True),
         at("redis_users", [new_shop, REDIS_BILLING], shows="shop:throw-away-2", alone=True),
         on_sentinels("redis_sentinel_port", 26401, shows="NET.11:{}: open", alone=True),
-        on_sentinels("redis_sentinel_anonymous_discovery", True, shows="default on nopass", alone=True),
+        on_sentinels("redis_sentinel_anonymous_discovery", True, shows="conf: user default on nopass", alone=True),
         at("redis_proxy_listeners", [{"deployment": "orders", "port": 6403}], shows=":6403: open", alone=True),
-        Case("redis_tls", SENTINEL, [
-            Step(SENTINEL_RESTART, TLS, ["redis: port 0", "DNS:orders.example.com"], runs=3),
-            Step(SENTINEL_RESTART, dict.fromkeys(TLS, REVERT), runs=3),
-        ]),
+        at("redis_proxy_bind", "127.0.0.2", shows="app1 listener {}:640", alone=True),
+        switch(SENTINEL, TLS, effect=SENTINEL_RESTART, runs=3),
         at("redis_mode", DELETE),
         at("redis_sentinel_master_name", "sales"),
         at("redis_port", 6402, effect=REFUSED),
@@ -257,12 +282,9 @@ def list_cluster_cases() -> list[Case]:
     at = functools.partial(change, CLUSTER)
     return [
         at("redis_config", {"cluster-node-timeout": 6000}, shows="redis: cluster-node-timeout 6000", effect=LIVE),
-        at("redis_auto_rebalance", False),
-        at("redis_zone", "{{ ansible_host }}"),
         at("redis_config", {"tcp-backlog": 256}, shows="redis: tcp-backlog 256", effect=RESTART),
         at("redis_password", "throw-away-2-of-the-administrator", shows="redis: requirepass {}", alone=True),
-        # The soak test must not combine this with `redis_auto_rebalance: false`, which keeps the shards.
-        switch(CLUSTER, {"redis_cluster_replicas": 0, "redis_auto_rebalance": True}, shows=["cluster_size 6"]),
+        at("redis_cluster_replicas", 0, shows="cluster_size 6", effect=LIVE, alone=True),
         at("redis_mode", DELETE),
         at("redis_port", 6402, effect=REFUSED),
         operate(CLUSTER, "redis_restart", RESTART),
@@ -273,6 +295,8 @@ def list_cluster_cases() -> list[Case]:
 def list_citus_cases() -> list[Case]:
     at = functools.partial(change, CITUS)
     regrouped = {f"citus_worker/node{number}": {"citus_group": 5} for number in (3, 4)}
+    removed_user = {"name": "audit", "state": "absent"}
+    leaving = {key: host | {"citus_node_state": "absent"} for key, host in WORKERS.items()}
     settings = {"shared_buffers": "32MB", "work_mem": "5MB"}
     tables = {"messages": {"column": "conversation_id", "shard_count": 4}, "countries": {"type": "reference"}}
     return [
@@ -283,40 +307,37 @@ def list_citus_cases() -> list[Case]:
         at("citus_client_networks", ["NET.21/32", "NET.98/32"], shows="NET.98"),
         at("citus_hba", [{"user": "reader", "address": "NET.97/32"}], shows="NET.97"),
         Case("citus_users", CITUS, alone=False, steps=[
-            Step(LIVE, {"citus_users": [CITUS_BILLING, AUDIT]}, ["role audit login=true"]),
-            Step(LIVE, {"citus_users": [CITUS_BILLING, {"name": "audit", "state": "absent"}]}),
+            assign(LIVE, {"citus_users": ([CITUS_BILLING, AUDIT], "role audit login=true")}),
+            assign(LIVE, {"citus_users": ([CITUS_BILLING, removed_user], "not role audit login=true")}),
             Step(LIVE, {"citus_users": REVERT}),
         ]),
         at("citus_extensions", [{"name": "pg_trgm"}], shows="extension pg_trgm"),
         at("citus_tables", tables, shows="table countries"),
-        at("citus_package_hold", False),
-        at("citus_auto_rebalance", True),
-        at("citus_shard_move_timeout", 1800),
-        at("citus_certificate_names", ["orders.example.com"], shows="DNS:orders.example.com"),
-        at("citus_certificate_days", 90),
+        at("citus_package_hold", False, shows="not held: postgresql-17"),
+        switch(CITUS, {"citus_certificate_names": NAMES, "citus_certificate_days": DAYS}, alone=False),
         at("etcd_metrics_port", 2391, shows=":{}: open"),
         at("citus_proxy_max_connections", 1234, shows="maxconn 1334"),
         at("citus_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("citus_proxy_metrics_port", 8416, shows=":{}: open"),
         at("monitoring_postgresql_exporter_port", 9287, shows=":{}: open"),
         at("app_env_database_urls", {"ASYNC_URL": "asyncpg"}, shows="ASYNC_URL="),
-        at("app_env_database_sslmode", "verify-ca", shows="{}"),
-        at("citus_max_client_connections", 120, shows="setting max_connections"),
-        at("citus_writable_paths", ["/srv/shared/orders"]),
-        # Alone, because they would defer the restarts of other rows, and keep a new worker out of the repository.
-        switch(CITUS, {"citus_restart_policy": "report", "citus_postgres_uid": 544}, shows=[]),
+        at("app_env_database_sslmode", "verify-ca", shows="/.env: *={}"),
+        at("citus_max_client_connections", 120, shows="setting citus.max_client_connections {}"),
+        at("citus_writable_paths", ["/srv/shared/orders", "/var/local"], shows='ReadWritePaths="-{0[1]}"'),
+        # Alone, because it would keep a new worker out of the repository.
+        at("citus_postgres_uid", 544, shows="[CITUS_UID_NOT_APPLIED]", alone=True),
         at("citus_password", "throw-away-2-of-the-shop", shows="{}", alone=True),
         at("citus_proxy_port", 5442, shows="127.0.0.1:{}: open", alone=True),
-        at("citus_backup", DELETE, effect=RESTART, alone=True),
+        at("citus_backup", DELETE, shows="not unit cistern-citus-backup*.timer", effect=RESTART, alone=True),
         Case("citus_pgbouncer", CITUS, [
-            Step(LIVE, {"citus_pgbouncer": True, "citus_pgbouncer_port": 6434}, [":6434: open"]),
-            Step(LIVE, POOL, ["pool_mode = transaction", "pool_size = 23", "max_client_conn = 345"]),
+            assign(LIVE, PGBOUNCER),
+            assign(LIVE, POOL),
             Step(REFUSED, {"citus_pgbouncer_port": 6433}),
-            Step(LIVE, dict.fromkeys([*POOL, "citus_pgbouncer", "citus_pgbouncer_port"], REVERT)),
+            Step(LIVE, dict.fromkeys(POOL | PGBOUNCER, REVERT)),
         ]),
         Case("citus_node_state", CITUS, [
-            Step(LIVE, WORKERS, ["group 2"]),
-            Step(LIVE, {key: host | {"citus_node_state": "absent"} for key, host in WORKERS.items()}),
+            Step(LIVE, WORKERS, dict.fromkeys(WORKERS, "m11 postgresql server: group 2")),
+            Step(LIVE, leaving, dict.fromkeys(WORKERS, "not m11 postgresql server: group 2")),
             Step(LIVE, dict.fromkeys(WORKERS, REVERT)),
         ]),
         at("citus_user", "store"),
@@ -345,27 +366,46 @@ def list_citus_cases() -> list[Case]:
 
 CASES = [*list_standalone_cases(), *list_sentinel_cases(), *list_cluster_cases(), *list_citus_cases()]
 
-# The variables that no case changes, by reason.
+# The variables that no case changes, because their effect needs a situation that the stacks lack.
+# These files change them on running servers, or set them for a run against such servers.
+TESTED_ELSEWHERE = {
+    "molecule/citus/joined.yml": ("citus_auto_rebalance",),
+    "molecule/redis_recovery/replacing.yml": ("redis_cluster_replaces",),
+    "tests/integration/instance/test_conversion.py": ("redis_initial_primary",),
+    "tests/integration/instance/test_instance_modules.py": ("redis_packaged_modules",),
+    "tests/scenarios/citus/test_node_certificates.py": ("citus_ca_dir",),
+    "tests/scenarios/citus/test_topology.py": ("citus_restart_policy",),
+    "tests/scenarios/redis_cluster/test_firewall.py": ("firewall_on_blocked_clients",),
+    "tests/scenarios/redis_packages/test_5_repository.py": ("redis_package_source", "redis_apt_repository"),
+    "tests/scenarios/redis_standalone/test_settings.py": ("redis_restart_policy",),
+    "tests/scenarios/security/test_access.py": ("redis_tls_clients",),
+    "tests/scenarios/security/test_certificates.py": ("redis_ca_dir",),
+    "tests/scenarios/shared_machines/test_existing_prometheus.py": ("monitoring_manage_node_exporter",),
+}
+# The remaining ones, by reason.
 UNTESTED = {
-    "each machine has one address": (
-        "redis_address", "redis_sentinel_announce_port", "redis_proxy_bind", "citus_address", "citus_bind",
-        "etcd_address", "firewall_source_addresses", "monitoring_address",
+    "needs a second address or a mapped port": (
+        "redis_address", "redis_sentinel_announce_port", "citus_address", "citus_bind", "etcd_address",
+        "monitoring_address",
     ),
-    "needs other package repositories; see the scenarios redis_packages and citus": (
-        "redis_package_source", "redis_apt_repository", "postgresql_package_source", "postgresql_apt_repository",
-        "citus_package", "citus_apt_repository",
+    "needs other package repositories": (
+        "postgresql_package_source", "postgresql_apt_repository", "citus_package", "citus_apt_repository",
     ),
-    "needs a second CA or client certificates; see the scenarios security and citus": (
-        "redis_ca_dir", "redis_ca_certificate", "redis_ca_key", "redis_ca_passphrase", "redis_tls_clients",
-        "redis_tls_port", "redis_sentinel_tls_port", "citus_ca_dir", "citus_ca_certificate", "citus_ca_key",
+    "needs a second CA": (
+        "redis_ca_certificate", "redis_ca_key", "redis_ca_passphrase", "citus_ca_certificate", "citus_ca_key",
         "citus_ca_passphrase",
     ),
-    "needs a Prometheus, node exporter or etcd that Cistern did not install; see shared_machines": (
-        "monitoring_manage_node_exporter", "monitoring_external_addresses", "monitoring_external_dir",
-        "citus_etcd_endpoints",
+    "needs further runs while TLS is required": ("redis_tls_port", "redis_sentinel_tls_port"),
+    "needs further runs while the cluster is unbalanced": ("redis_auto_rebalance", "redis_zone"),
+    "needs a Prometheus or etcd that Cistern did not install": (
+        "monitoring_external_addresses", "monitoring_external_dir", "citus_etcd_endpoints",
     ),
-    "needs a lost machine; see the scenario redis_cluster": ("redis_cluster_replaces",),
-    "has no effect in a container; see `make test-vm`": ("redis_oom_score_adjust",),
-    "changes only the exit code of a run that has warnings": ("health_strict",),
-    "selects which deployment the users write to": ("app_env_deployment",),
+    "needs a machine with too little memory": ("redis_insufficient_memory_action", "redis_memory_headroom_percent"),
+    "needs a second deployment that other machines can reach": ("app_env_deployment", "redis_sentinel_deployments"),
+    "needs replicas without Sentinel": ("app_env_primary",),
+    "has no effect once the libraries are installed": ("app_env_doctor_libraries",),
+    "has no effect in a container": ("redis_oom_score_adjust",),
+    "changes only how long a run waits or what it reports": (
+        "health_strict", "doctor_thresholds", "doctor_timeout", "reboot_timeout", "citus_shard_move_timeout",
+    ),
 }  # fmt: skip

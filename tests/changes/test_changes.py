@@ -14,6 +14,8 @@ from recovery import build_schedule
 from stack import REVERT, Stack, open_project
 from table import CASES, STACKS
 
+ROWS = {f"{case.stack}:{case.name}": case for case in CASES}
+
 
 class Lab:
     """The session of a stack. After a failure, it returns to the stack's own inventory, if necessary on new hosts."""
@@ -73,15 +75,16 @@ def list_batches(selected_part):
 
 
 def select_rows(names):
-    rows = {f"{case.stack}:{case.name}": case for case in CASES}
-    if unknown := set(names) - set(rows):
-        pytest.fail(f"Unknown rows: {', '.join(unknown)}. Choose from: {', '.join(rows)}", pytrace=False)
-    return [pytest.param(case.stack, [case], id=name) for name, case in rows.items() if name in names]
+    if unknown := set(names) - set(ROWS):
+        pytest.fail(f"Unknown rows: {', '.join(unknown)}. Choose from: {', '.join(ROWS)}", pytrace=False)
+    return [pytest.param(case.stack, [case], id=name) for name, case in ROWS.items() if name in names]
 
 
 def pytest_generate_tests(metafunc):
     names = metafunc.config.getoption("row")
     batches = select_rows(names) if names else list(list_batches(metafunc.config.getoption("part")))
+    if metafunc.config.getoption("ignore_edits") and not (names and all(ROWS[name].variables for name in names)):
+        pytest.fail("--ignore-edits requires --row, and rows that edit variables.", pytrace=False)
     metafunc.parametrize(("lab", "batch"), batches, indirect=["lab"], scope="module")
 
 
@@ -92,5 +95,8 @@ def test_change_has_the_promised_effect(lab, batch, pytestconfig, request):
             batch(session)
             return
         print("Rows:", *(case.name for case in batch), flush=True)
+        if pytestconfig.getoption("ignore_edits"):
+            session.require_failure_without_edits(batch[0].steps[0])
+            return
         for step in merge_steps(batch):
             session.take_step(step)

@@ -50,19 +50,19 @@ def list_logins(stack: Stack) -> list[Login]:
         users = stack.get("redis_users")
         place = (f"{stack.network}.11", stack.get("redis_port"))
         if stack.name == "sentinel":
-            place = ("127.0.0.1", stack.get("redis_proxy_listeners")[0]["port"])
+            place = (stack.get("redis_proxy_bind"), stack.get("redis_proxy_listeners")[0]["port"])
     return [Login(user["name"], user["password"], *place) for user in users[:2]]
 
 
 @contextlib.contextmanager
 def reach(stack: Stack, login: Login) -> Iterator[tuple[str, int]]:
     """Yield the address and port at which the controller reaches the login's server or proxy."""
-    if login.address != "127.0.0.1":
+    if not login.address.startswith("127."):
         yield login.address, login.port
         return
     with socket.create_server(("127.0.0.1", 0)) as listener:
         port = listener.getsockname()[1]
-    with start_forwarding(stack.app, [f"127.0.0.1:{port}:127.0.0.1:{login.port}"]) as tunnel:
+    with start_forwarding(stack.app, [f"127.0.0.1:{port}:{login.address}:{login.port}"]) as tunnel:
         # ssh reports each refused connection, and would block on a full pipe.
         drain = threading.Thread(target=collections.deque, args=[tunnel.stderr, 0])
         drain.start()

@@ -5,13 +5,13 @@ import itertools
 
 import pytest
 from batches import MEMBERS, build_batches, merge_steps
-from checks import check_revert
+from checks import check_evidence, check_revert
 from parts import PARTS, split_into_parts
-from promises import Promise, read_entries
+from promises import ROOT, Promise, read_entries
 from recovery import build_schedule
 from soak import FAULTS, draw_steps
 from stack import REVERT, Snapshot
-from table import CASES, REFUSED, STACKS, UNTESTED
+from table import CASES, REFUSED, STACKS, TESTED_ELSEWHERE, UNTESTED
 
 
 def test_every_variable_states_the_effect_of_a_change():
@@ -22,7 +22,40 @@ def test_every_variable_states_the_effect_of_a_change():
 def test_every_variable_is_changed_by_a_case_or_has_a_reason():
     settings = {entry.variable for entry in read_entries() if entry.promise != Promise.ARGUMENT}
     changed = {variable for case in CASES for variable in case.variables} & settings
-    assert sorted(itertools.chain(*UNTESTED.values())) == sorted(settings - changed)
+    assert sorted(itertools.chain(*UNTESTED.values(), *TESTED_ELSEWHERE.values())) == sorted(settings - changed)
+
+
+@pytest.mark.parametrize("path", TESTED_ELSEWHERE)
+def test_file_that_replaces_a_case_has_its_variables(path):
+    text = (ROOT / path).read_text(encoding="utf-8")
+    assert [variable for variable in TESTED_ELSEWHERE[path] if variable not in text] == []
+
+
+@pytest.mark.parametrize("stack", STACKS)
+def test_every_edit_that_a_routine_run_accepts_has_its_own_evidence(stack):
+    for step in (step for batch in build_batches(stack).values() for step in merge_steps(batch)):
+        if step.effect != REFUSED and not step.operation:
+            assert set(step.shows) == {key for key, value in step.edits.items() if value != REVERT}
+            texts = [text for key, text in step.shows.items() if "/" not in key]
+            assert [(one, other) for one, other in itertools.permutations(texts, 2) if one in other] == []
+
+
+@pytest.mark.parametrize(
+    ("evidence", "before", "after", "reports", "failed"),
+    [
+        ("a: * 20", "a: hz 10", "a: hz 20", "", []),
+        ("hz 20", "a: hz 10", "a: hz 10", "", ["effect"]),
+        ("hz 20", "a: hz 20", "b: hz 20", "", ["table"]),
+        ("not hz 10", "a: hz 10", "a: hz 20", "", []),
+        ("not hz 10", "a: hz 10", "b: hz 10", "", ["effect"]),
+        ("not hz 30", "a: hz 10", "a: hz 20", "", ["table"]),
+        ("[CODE]", "CODE", "CODE", "warning: [CODE]", []),
+    ],
+)
+def test_evidence_must_be_false_before_a_step_and_true_after_it(evidence, before, after, reports, failed):
+    snapshots = (Snapshot({fact}, {}, {}, []) for fact in (before, after))
+    problems = check_evidence({"redis_config": evidence}, *snapshots, reports)
+    assert [problem.partition(":")[0] for problem in problems] == failed
 
 
 @pytest.mark.parametrize("stack", STACKS)
