@@ -35,7 +35,7 @@ EFFECTS |= dict.fromkeys((Promise.OPERATION, Promise.CONFIRMATION, Promise.FIXED
 class Step:
     """Edit the inventory and make a routine run, or run an operation and then edit the inventory.
 
-    `edits` is {variable: value} and {"group/host": host variables}. `shows` has the evidence for each edit: a text
+    `edits` is {variable: value} and {"group/host": host variables}. `shows` has the evidence for each edit: a string
     that no fact of probe.py contains before the step, and that a fact or a warning contains after it. The prefix `not `
     reverses that, and `*` matches any text. `prepare` is a shell command for the machine of node1. `runs` is the number
     of routine runs that the documentation prescribes. `arguments` are passed with -e.
