@@ -153,7 +153,7 @@ nav:
       - reference/redis-directives.md
       - reference/modules.md
       - Filters: reference/filters.md
-      - reference/codes.md
+      - concepts/codes.md
       - concepts/state.md
       - changes.md
   - Alerts:

@@ -8,7 +8,6 @@ docs/generate.py --check    write nothing; list outdated files and exit with sta
 import sys
 
 from generator.changelog import render_changelog
-from generator.codes import render_codes
 from generator.dashboards import render_dashboards
 from generator.directives import render_directives
 from generator.doctor import render_findings
@@ -37,7 +36,6 @@ def render_pages():
         "verify.md": render_variables("verify"),
         "health.md": render_variables("health"),
         "modules.md": render_modules(),
-        "codes.md": render_codes(),
         "filters.md": render_filters(),
     }
 

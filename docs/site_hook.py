@@ -1,4 +1,4 @@
-"""MkDocs hooks that add pages from outside docs/ and rewrite links.
+"""MkDocs hooks that add pages from outside docs/, list the stable codes, and rewrite links.
 
 Links in the sources are relative file paths. A link to a page is rewritten to its location on the site, and a link to
 any other file is rewritten to its repository URL.
@@ -9,6 +9,7 @@ import re
 from pathlib import Path
 
 import yaml
+from generator.codes import find_stable_codes
 from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File
 
@@ -61,6 +62,8 @@ def on_page_markdown(markdown, page, config, files):
             return f"]({read_repository_url()}/{kind}/main/{target.relative_to(ROOT)}"
         return match[0]
 
+    if page.file.src_uri == "concepts/codes.md":
+        markdown += "\n\n" + "".join(f"* `{code}`\n" for code in sorted(find_stable_codes()))
     return LINK.sub(rewrite_link, markdown)
 
 
