@@ -1,4 +1,4 @@
-# A new Sentinel deployment and the server that it follows. These hosts replace those of inventory.yml. tests/drill/follow.py uses them too.
+# A new Sentinel deployment and the server that it follows. These hosts replace those of inventory.yml.
 all:
   vars:
     lab_network: recovery

@@ -1,4 +1,4 @@
-# Adds Prometheus to migration.yml. The drill does not use it.
+# Adds Prometheus to migration.yml.
 all:
   vars:
     cistern_monitoring: true

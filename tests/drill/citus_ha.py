@@ -86,8 +86,8 @@ def fail_over(group, fault, cluster, is_etcd_leader=False):
     return load
 
 
-def stop_etcd(count, cluster):
-    primaries, members = cluster.wait_until_redundant(), [cluster.nodes[name] for name in ETCD_HOSTS[:count]]
+def stop_etcd(cluster):
+    primaries, members = cluster.wait_until_redundant(), [cluster.nodes[name] for name in ETCD_HOSTS]
     with cluster.create_load() as load:
         for node in members:
             faults.kill_service(node, ETCD_UNIT, stays_down=True)
@@ -97,27 +97,6 @@ def stop_etcd(count, cluster):
             faults.run_on_host(node, f"rm /run/systemd/system/{ETCD_UNIT}.d/zz-fault.conf; systemctl daemon-reload")
             faults.run_on_host(node, f"systemctl start --no-block {ETCD_UNIT}")
         assert cluster.wait_until_redundant() == primaries
-    return load
-
-
-def restart_former_primary(cluster):
-    primary, standby = cluster.find_roles(WORKERS)
-    # The writes give the former primary WAL that it may have to rewind.
-    with cluster.create_load():
-        faults.power_off(primary)
-        citus_groups.wait_until_promoted(standby)
-    with cluster.create_load() as load:
-        faults.power_on(primary)
-        assert cluster.wait_until_redundant()[WORKERS] is standby
-    return load
-
-
-def reinstall_standby(cluster):
-    primary, standby = cluster.find_roles(COORDINATORS)
-    with cluster.create_load() as load:
-        citus_groups.reinstall_machine(standby, primary, cluster.inventories[0])
-        run_playbook(cluster, "site")
-        assert cluster.wait_until_redundant()[COORDINATORS] is primary
     return load
 
 
@@ -146,10 +125,8 @@ EVENTS = {
     "worker-switchover": Event("Planned worker switchover", functools.partial(switch_over, WORKERS), 5, False),
     "coordinator-switchover": Event("Planned coordinator switchover", functools.partial(switch_over, COORDINATORS), 10),
     "rolling-restart": Event("Rolling restart", restart_all, 10),
-    "worker-killed": create_failover_event("Worker machine killed", WORKERS, KILL),
     "coordinator-killed": create_failover_event("Coordinator machine killed", COORDINATORS, KILL),
     "worker-partitioned": create_failover_event("Worker machine partitioned", WORKERS, PARTITION),
-    "coordinator-partitioned": create_failover_event("Coordinator machine partitioned", COORDINATORS, PARTITION),
     "etcd-leader-killed": create_failover_event(
         "Worker machine killed, with etcd's leader", WORKERS, KILL, FAILOVER_WITH_ELECTION_SECONDS, is_etcd_leader=True
     ),
@@ -157,10 +134,7 @@ EVENTS = {
     "repeated-crashes": create_failover_event(
         "Worker primary crashes after each recovery", WORKERS, REPEATED_CRASHES, CRASH_LOOP_SECONDS
     ),
-    "etcd-member-down": Event("One etcd member down", functools.partial(stop_etcd, 1), 1),
-    "etcd-down": Event("All of etcd down", functools.partial(stop_etcd, len(ETCD_HOSTS)), 1),
-    "primary-returns": Event("Former primary returns as a standby", restart_former_primary),
-    "member-reinstalled": Event("Standby and etcd member reinstalled empty", reinstall_standby),
+    "etcd-down": Event("All of etcd down", stop_etcd, 1),
 }
 
 

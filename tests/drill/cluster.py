@@ -22,7 +22,6 @@ class Cluster(Deployment):
         self._base_nodes = self.nodes
         self._all_nodes = {**instances.read_instances([str(inventory), joined]), **self.nodes}
         self.new = [node for name, node in self._all_nodes.items() if name not in self._base_nodes]
-        self.creating = None
 
     def set_extra_shard(self, has_joined):
         """Include or exclude the extra shard in the inventory of later runs."""

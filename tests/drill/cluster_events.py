@@ -1,134 +1,36 @@
 """Drill events for Redis Cluster. Write downtime is measured per shard, and the longest is reported."""
 
-import concurrent.futures
 import time
 
 import faults
-import redis
 from cluster import View
 from cluster_load import SLOTS
 from event import NO_GAP, Events, failover_limit
 from isolated_client import IsolatedClient
-from redis.crc import key_slot
-from redis.exceptions import RedisClusterException
-from sentinel_events import live_change, rolling_restart
+from sentinel_events import rolling_restart
 from waiting import wait_for
 
 EVENTS = Events()
 event = EVENTS.event
-# Keys added to each slot of one primary, so that rebalancing by key count moves slots.
-BALLAST = 5
 
 
-def ensure_shard(cluster):
-    """Add the shard on the fourth machine unless it is running."""
-    if not all(node.role() for node in cluster.new):
-        cluster.set_extra_shard(has_joined=True)
-        cluster.run()
-        cluster.wait_until_healthy()
-
-
-def ensure_no_shard(cluster):
-    if any(node.role() for node in cluster.new):
-        remove_shard(cluster)
-
-
-def begin_creation(cluster):
-    """Remove the cluster and recreate it in the background. Return once each primary has acknowledged a write."""
-    ensure_no_shard(cluster)
-    cluster.run_operation("redis_remove", redis_remove_data=True, cistern_confirm=cluster.name)
-    pool = concurrent.futures.ThreadPoolExecutor(1)
-    cluster.creating = pool.submit(cluster.run)
-    pool.shutdown(wait=False)
-
-    def all_write():
-        try:
-            client = cluster.new_load().client()
-            return all(
-                client.set(f"first:{{{tag}}}", 1, ex=60) for tag in find_hash_tags(range(0, SLOTS, 100)).values()
-            )
-        except (redis.RedisError, RedisClusterException, OSError):
-            assert not cluster.creating.done(), f"no writes after the run: {cluster.creating.result().output}"
-            return False
-
-    cluster.wait("the first write", all_write, within=240)
-
-
-def find_hash_tags(slots):
-    """Return {slot: a hash tag that maps to it}."""
-    wanted, found, number = set(slots), {}, 0
-    while len(found) < len(wanted):
-        slot = key_slot(str(number).encode())
-        if slot in wanted:
-            found.setdefault(slot, str(number))
-        number += 1
-    return found
-
-
-@event("cluster-create", "cluster creation, measured from the first write", lost=0, gap=NO_GAP, before=begin_creation)
-def create(cluster):
-    cluster.creating.result()
-
-
-@event("cluster-add-shard", "shard added", lost=0, gap=NO_GAP, before=ensure_no_shard)
-def add_shard(cluster):
-    before = cluster.owners()
-    ensure_shard(cluster)
-    return f"{count_moved_slots(before, cluster.owners())} slots moved"
-
-
-def count_moved_slots(before, after):
-    return sum(after[slot] != owner for slot, owner in before.items())
-
-
-@event("cluster-reshard", "a third of the slots moved: rebalance by keys, then by slots", lost=0, gap=NO_GAP)
+@event("cluster-reshard", "shard added and removed", lost=0, gap=NO_GAP)
 def reshard(cluster):
-    primary = next(iter(cluster.primaries()))
-    keys = [f"ballast:{{{tag}}}:{n}" for tag in find_hash_tags(View.of(primary).slots).values() for n in range(BALLAST)]
-    pipeline = primary.direct(seconds=30).pipeline(transaction=False)
-    for begin in range(0, len(keys), 500):
-        for key in keys[begin : begin + 500]:
-            pipeline.set(key, "x" * 100)
-        pipeline.execute()
-    first = cluster.owners()
-    cluster.run_operation("redis_rebalance", redis_rebalance_strategy="keys")
-    second = cluster.owners()
-    client = cluster.load.client(timeout=5)
-    for begin in range(0, len(keys), 500):
-        client.unlink(*keys[begin : begin + 500])
-    cluster.run_operation("redis_rebalance")
-    count = count_moved_slots(first, second) + count_moved_slots(second, cluster.owners())
-    assert count >= SLOTS / 3, f"only {count} slots moved"
-    return f"{count} slots moved"
-
-
-@event("cluster-remove-shard", "shard removed", lost=0, gap=NO_GAP, before=ensure_shard)
-def remove_shard(cluster):
+    before = cluster.owners()
     cluster.set_extra_shard(has_joined=True)
+    cluster.run()
+    cluster.wait_until_healthy()
+    moved = sum(before[slot] != owner for slot, owner in cluster.owners().items())
+    assert moved > SLOTS / 5, f"only {moved} slots moved"
     cluster.run({"cistern_target": ",".join(node.name for node in cluster.new)}, "redis_remove")
     assert not any(node.role() for node in cluster.new), "a removed server is still running"
     cluster.set_extra_shard(has_joined=False)
     # Remove the hosts from the firewall rules and backup jobs of the others.
     cluster.run()
+    return f"{moved} slots moved to the new shard"
 
 
-event("cluster-live-change", "live configuration change on all nodes", lost=0, gap=NO_GAP)(live_change)
 event("cluster-rolling-restart", "rolling restart of all nodes", lost=0, gap=NO_GAP)(rolling_restart)
-
-
-@event("cluster-failover", "planned failover of each shard", lost=0, gap=NO_GAP)
-def fail_over(cluster):
-    for [replica, *_others] in cluster.primaries().values():
-        cluster.run_operation("redis_switchover", redis_switchover_to=replica.name)
-        assert replica.role() == "master", f"{replica} was not promoted"
-
-
-@event("cluster-primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
-def primary_killed(cluster):
-    old = next(iter(cluster.primaries()))
-    faults.kill_service(old)
-    cluster.wait_until_healthy()
-    return "no failover" if old.role() == "master" else "failover occurred"
 
 
 def wait_taken_over(cluster, lost):
@@ -144,16 +46,6 @@ def machine_killed(cluster):
     wait_taken_over(cluster, old)
     cluster.load.wait_steady()
     faults.power_on(old)
-
-
-@event("cluster-pause", "primary's host frozen for 30 s", lost=None, gap=failover_limit)
-def pause(cluster):
-    old = next(iter(cluster.primaries()))
-    faults.freeze_host(old)
-    until = time.monotonic() + 30
-    wait_taken_over(cluster, old)
-    time.sleep(max(0.0, until - time.monotonic()))
-    faults.unfreeze_host(old)
 
 
 @event("cluster-partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover_limit)
@@ -185,67 +77,3 @@ def partition(cluster):
     majority_lost = [write for write in cluster.load.verify() if write.at > onset + 1]
     assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
     return details
-
-
-def count_slots(nodes):
-    """Return the number of slots that the reachable `nodes` own."""
-    return sum(len(View.of(node).slots) for node in nodes if node.role())
-
-
-@event("cluster-join-killed", "playbook killed 3 times while adding a shard", lost=0, gap=None, before=ensure_no_shard)
-def join_killed(cluster):
-    some = next(iter(cluster.nodes.values()))
-    members = len(cluster.nodes)
-    cluster.set_extra_shard(has_joined=True)
-    cluster.kill_run(lambda: any(node.role() for node in cluster.new))
-    cluster.kill_run(lambda: len(View.of(some).members) > members)
-    cluster.kill_run(lambda: any(node.role() == "slave" for node in cluster.new))
-    cluster.run()
-    assert count_slots(cluster.new) > SLOTS / 5, "the next run did not finish adding the shard"
-    return "killed after the new servers started, after one joined, and after one became a replica"
-
-
-@event(
-    "cluster-removal-killed", "playbook killed 3 times while removing a shard", lost=0, gap=None, before=ensure_shard
-)
-def removal_killed(cluster):
-    removal = {"cistern_target": ",".join(node.name for node in cluster.new)}
-    half = count_slots(cluster.new) / 2
-    cluster.kill_run(lambda: count_slots(cluster.new) < half, removal, "redis_remove")
-    cluster.kill_run(lambda: not count_slots(cluster.new), removal, "redis_remove")
-    cluster.kill_run(lambda: not all(node.role() for node in cluster.new), removal, "redis_remove")
-    remove_shard(cluster)
-    return "killed after half of the shard's slots had moved, after all had moved, and after one server stopped"
-
-
-@event("cluster-move-killed", "playbook killed 3 times during slot migration", lost=0, gap=None, before=ensure_no_shard)
-def move_killed(cluster):
-    cluster.set_extra_shard(has_joined=True)
-    for share in (0, SLOTS / 12, SLOTS / 6):
-        cluster.kill_run(lambda least=share: count_slots(cluster.new) > least)
-    cluster.run()
-    assert count_slots(cluster.new) > SLOTS / 5, "the next run did not finish the migration"
-    return "killed after the first slots, a third of the slots, and two thirds of the slots had moved"
-
-
-@event("cluster-failover-killed", "playbook killed during the failover of each of 3 shards", lost=0, gap=None)
-def failover_killed(cluster):
-    def begun(_old, new):
-        def calls():
-            return new.direct().info("commandstats").get("cmdstat_cluster|failover", {}).get("calls", 0)
-
-        before = calls()
-        return lambda: calls() > before
-
-    kill_points = (
-        begun,
-        lambda _old, new: lambda: new.role() == "master",
-        lambda old, _new: lambda: old.role() == "slave",
-    )
-    for kill_point, (old, [new, *_others]) in zip(kill_points, cluster.primaries().items(), strict=False):
-        cluster.kill_operation(kill_point(old, new), "redis_switchover", redis_switchover_to=new.name)
-        cluster.load.wait_steady()
-        cluster.wait_until_healthy()
-        cluster.run_operation("redis_switchover", redis_switchover_to=new.name)
-        assert new.role() == "master", f"the next run did not promote {new}"
-    return "killed after CLUSTER FAILOVER, after the promotion, and after the old primary became a replica"

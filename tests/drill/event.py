@@ -18,14 +18,13 @@ class Event:
     """A fault or operation that is run under load.
 
     `lost` limits the number of lost writes. `gap` limits write downtime, in seconds or as a function of the failure
-    detection time. With None, the value is only reported. `before` runs before the load starts.
+    detection time. If `lost` is None, the loss is only reported.
     """
 
     title: str
     lost: int | None
-    gap: float | Callable | None
+    gap: float | Callable
     action: Callable
-    before: Callable | None = None
 
     def gap_limit(self, timeout):
         return self.gap(timeout) if callable(self.gap) else self.gap
@@ -34,9 +33,9 @@ class Event:
 class Events(dict):
     """{name: Event} for one kind of deployment, in execution order."""
 
-    def event(self, name, title, lost, gap, before=None):
+    def event(self, name, title, lost, gap):
         def register(function):
-            self[name] = Event(title, lost, gap, function, before)
+            self[name] = Event(title, lost, gap, function)
             return function
 
         return register

@@ -64,6 +64,9 @@ def run() -> bool:
 
 
 if __name__ == "__main__":
+    # As in tests/conftest.py: the modules and servers run on this machine.
+    os.environ["CISTERN_TEST_WITHOUT_ROOT"] = "1"
+    os.umask(0o022)
     if citus_packages.get_source(citus_packages.get_host_target()).is_real:
         sys.exit(not run())
     print("Skipped: the Citus stand-in takes no locks for a restore point.")

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Inject faults and run operations under load, and measure lost writes and downtime: `make drill`.
 
-    tests/drill/run.py                          all events (90 minutes); updates docs/concepts/reliability.md
+    tests/drill/run.py                          all events; updates docs/concepts/reliability.md
     tests/drill/run.py cluster                  all events of one drill; updates its table
     tests/drill/run.py switchover partition     selected events; only prints the results
     tests/drill/run.py --keep                   keep the hosts after the run
@@ -21,14 +21,11 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "scenarios"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
-sys.path.append(str(Path(__file__).resolve().parents[2] / "examples/chat/tests"))
 
-import application_events
 import cluster_events
-import lifecycle_events
+import migration_events
 import redis
 import report
-import security_events
 import sentinel_events
 from cluster import Cluster
 from conftest import Playbook
@@ -48,26 +45,13 @@ class Drill:
     kind: type
     scenario: str
     events: Events
-    result_class: type = report.EventResult
     inventory: str = "inventory.yml"
 
 
 DRILLS = {
     "sentinel": Drill(SentinelDeployment, "redis_sentinel", sentinel_events.EVENTS),
     "cluster": Drill(Cluster, "redis_cluster", cluster_events.EVENTS),
-    "application": Drill(
-        application_events.Platform, "monitoring", application_events.EVENTS, inventory="application.yml"
-    ),
-    "security": Drill(
-        security_events.SecuredSentinel, "redis_sentinel", security_events.EVENTS, result_class=report.TransitionResult
-    ),
-    "security-cluster": Drill(
-        security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, result_class=report.TransitionResult
-    ),
-    "lifecycle": Drill(
-        lifecycle_events.HandBuilt, "redis_packages", lifecycle_events.LIFECYCLE, inventory="hand_built.yml"
-    ),
-    "migration": Drill(lifecycle_events.Migrating, "valkey", lifecycle_events.MIGRATION, inventory="migration.yml"),
+    "migration": Drill(migration_events.Migrating, "valkey", migration_events.EVENTS, inventory="migration.yml"),
 }
 
 
@@ -105,14 +89,9 @@ def run_event(deployment, event, problems):
     return details
 
 
-def measure(deployment, event, timeout, kind):
-    """Run one event under load, and return its measurements as an instance of `kind`."""
+def measure(deployment, event, timeout):
+    """Run one event under load, and return its measurements."""
     problems = []
-    if event.before:
-        try:
-            event.before(deployment)
-        except ERRORS as error:
-            problems.append(f"event setup failed: {error}")
     with Heartbeat() as machine, deployment.new_load() as load:
         details = run_event(deployment, event, problems)
     try:
@@ -122,17 +101,17 @@ def measure(deployment, event, timeout, kind):
         problems.append(f"could not check for lost writes: {error!r}")
     result = load.result()
     print(f"    {result.summary()}")
-    return kind(event, result, machine.gap(load), timeout, details, problems)
+    return report.EventResult(event, result, machine.gap(load), timeout, details, problems)
 
 
-def run_events(deployment, selected_events, kind=report.EventResult):
+def run_events(deployment, selected_events):
     """Run events in order and return their results. Stop if the deployment does not recover."""
     deployment.wait_until_healthy()
     timeout = int(deployment.settings()[deployment.timeout]) / 1000
     results = []
     for number, event in enumerate(selected_events, 1):
         print(f"{time.strftime('%H:%M:%S')} {number} of {len(selected_events)}: {event.title}", flush=True)
-        outcome = measure(deployment, event, timeout, kind)
+        outcome = measure(deployment, event, timeout)
         results.append(outcome)
         for reason in outcome.failures():
             print(f"    FAILED: {reason}")
@@ -151,8 +130,8 @@ def run_drill(name, names, inventory, keep):
     manage_hosts("up", inventory)
     try:
         deployment = chosen.kind(inventory, Playbook(str(inventory.resolve())))
-        deployment.provision()
-        results = run_events(deployment, [chosen.events[each] for each in names], chosen.result_class)
+        deployment.run()
+        results = run_events(deployment, [chosen.events[each] for each in names])
         settings = deployment.settings() if len(results) == len(chosen.events) else None
     finally:
         if not keep:

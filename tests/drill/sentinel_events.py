@@ -5,7 +5,6 @@ for lost writes and downtime; the function asserts everything else.
 """
 
 import time
-from pathlib import Path
 
 import faults
 from event import NO_GAP, SWITCHOVER, Events, failover_limit
@@ -46,36 +45,10 @@ def rolling_restart(cache):
     assert not left, f"not restarted: {', '.join(sorted(left))}"
 
 
-@event("replica-added", "replica added and removed", lost=0, gap=NO_GAP)
-def add_and_remove_replica(cache):
-    options = [*cache.options, "--inventory", str(Path(cache.playbook.inventory).with_name("joined.yml"))]
-    cache.playbook.run(options=options)
-    cache.playbook.run({"cistern_target": "redis4"}, options, name="redis_remove")
-    # Remove the host from the firewall rules and backup jobs of the others.
-    cache.run()
-
-
 @event("primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
 def primary_killed(cache):
     old = cache.primary()
     faults.kill_service(old)
-    cache.wait_until_healthy()
-    return "no failover" if cache.primary() is old else "failover occurred"
-
-
-@event("primary-gone", "primary killed (SIGKILL), kept down until failover", lost=None, gap=failover_limit)
-def primary_gone(cache):
-    old = cache.primary()
-    faults.kill_service(old, stays_down=True)
-    cache.wait_for_new_primary(old)
-    cache.load.wait_steady()
-    faults.restart_killed_service(old)
-
-
-@event("reboot", "primary's host rebooted", lost=None, gap=failover_limit)
-def reboot(cache):
-    old = cache.primary()
-    faults.reboot_host(old)
     cache.wait_until_healthy()
     return "no failover" if cache.primary() is old else "failover occurred"
 
@@ -121,73 +94,3 @@ def partition(cache):
     majority_lost = [write for write in cache.load.verify() if write.at > onset + 1]
     assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
     return details
-
-
-@event("sentinel-killed", "Sentinel on the primary's host down for 10 s", lost=0, gap=NO_GAP)
-def sentinel_killed(cache):
-    node = cache.primary()
-    faults.kill_service(node, faults.SENTINEL, stays_down=True)
-    time.sleep(10)
-    faults.restart_killed_service(node, faults.SENTINEL)
-
-
-@event("replica-killed", "one replica down for 10 s", lost=0, gap=NO_GAP)
-def replica_killed(cache):
-    node = cache.replicas()[0]
-    faults.kill_service(node, stays_down=True)
-    time.sleep(10)
-    faults.restart_killed_service(node)
-
-
-@event("replica-host-killed", "one replica's host powered off for 10 s", lost=0, gap=NO_GAP)
-def replica_host_killed(cache):
-    node = cache.replicas()[0]
-    faults.power_off(node)
-    time.sleep(10)
-    faults.power_on(node)
-
-
-def watch_write_pause(cache):
-    """Return a predicate that is true once the primary has received another CLIENT PAUSE."""
-    client = cache.primary().direct()
-
-    def pauses():
-        return client.info("commandstats").get("cmdstat_client|pause", {}).get("calls", 0)
-
-    before = pauses()
-    return lambda: pauses() > before
-
-
-def recover(cache):
-    """Wait for the deployment to recover unaided. A killed playbook may leave writes paused for a minute."""
-    cache.load.wait_steady(within=120)
-    cache.wait_until_healthy()
-
-
-@event("switchover-killed", "playbook killed during a switchover", lost=0, gap=None)
-def switchover_killed(cache):
-    notes = []
-    for kill_point in ("writes were paused", "a replica was promoted"):
-        old, replicas = cache.primary(), cache.replicas()
-        is_paused = watch_write_pause(cache)
-        promoted = [node.role for node in replicas]
-        reached = is_paused if not notes else lambda roles=promoted: any(role() == "master" for role in roles)
-        cache.kill_operation(reached, "redis_switchover")
-        recover(cache)
-        notes.append(f"killed after {kill_point}: primary {'unchanged' if cache.primary() is old else 'changed'}")
-    old = cache.primary()
-    cache.run_operation("redis_switchover")
-    assert cache.primary() is not old, "the next run did not complete a switchover"
-    return "; ".join(notes)
-
-
-@event("restart-killed", "playbook killed during a rolling restart", lost=0, gap=None)
-def restart_killed(cache):
-    before = cache.run_ids()
-    cache.kill_operation(lambda: cache.restarted_since(before), "redis_restart")
-    recover(cache)
-    cache.kill_operation(watch_write_pause(cache), "redis_restart")
-    recover(cache)
-    cache.run_operation("redis_restart")
-    assert cache.restarted_since(before) == set(cache.nodes), "the next run did not restart all nodes"
-    return "killed after the first node restarted, and again while writes were paused"

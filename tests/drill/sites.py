@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Move the writes from one Sentinel site to another and back, with a routine run on both after every step.
 
-Updates the table in docs/concepts/reliability.md, and exits with status 1 if a write is lost or both sites accept
-writes. The output of the playbooks goes to lab/.state/drill-sites.log.
+Updates the table in docs/concepts/reliability.md, and exits with status 1 if a write is lost, both sites accept
+writes, or neither does for too long. The output of the playbooks goes to lab/.state/drill-sites.log.
 """
 
 import argparse
@@ -30,6 +30,7 @@ DIRECTORY = instances.ROOT / "tests/drill/two_sites"
 INVENTORIES = {name: str(DIRECTORY / f"{name.lower()}.yml") for name in "AB"}
 LOG = instances.ROOT / "lab/.state/drill-sites.log"
 WRITE_INTERVAL_SECONDS = 0.01
+MAX_GAP_SECONDS = 3
 
 
 class Site:
@@ -106,7 +107,7 @@ def measure() -> bool:
         lost = len(keys) - new.exists(*keys)
         overlap = "never" if writer.gap > 0 else f"{-writer.gap:.2f} s"
         text += f"| {old.name} to {new.name} | {lost} of {len(keys)} | {overlap} | {max(writer.gap, 0):.2f} s |\n"
-        is_within_limits = is_within_limits and lost == 0 and writer.gap > 0
+        is_within_limits = is_within_limits and lost == 0 and 0 < writer.gap <= MAX_GAP_SECONDS
     version = first.clients[0].info("server")["redis_version"]
     text += f"\nMeasured on {datetime.date.today()}, on one machine ({os.cpu_count()} cores); Redis {version}.\n"
     print(text)

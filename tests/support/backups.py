@@ -83,21 +83,6 @@ def find_primary(cache):
     return found
 
 
-def list_replicas(cache):
-    """Return the replicas in the order in which they are chosen for a backup."""
-    return [cache[name] for name in sorted(cache) if cache[name].role() == "slave"]
-
-
-def is_replicating(cache):
-    """Return whether there is exactly one primary and all other instances replicate from it."""
-    roles = [instance.role() for instance in cache.values()]
-    if sorted(roles) != ["master", *["slave"] * (len(cache) - 1)]:
-        return False
-    online = find_primary(cache).redis().info("replication")["connected_slaves"]
-    links = {each.redis().info("replication")["master_link_status"] for each in list_replicas(cache)}
-    return online == len(cache) - 1 and links == {"up"}
-
-
 def parse_metrics(text, deployment):
     """Return {name without prefix: value} of the backup metrics in a textfile collector file."""
     samples = re.findall(rf'^cistern_redis_backup_(\w+)\{{deployment="{deployment}"\}} (\S+)$', text, re.MULTILINE)

@@ -34,10 +34,9 @@ def install(machine, password):
 class MovingWriter(Background):
     """Writes unique keys to both servers in turn, so that it notices a source that is writable after the promotion."""
 
-    def __init__(self, old, new, value="x"):
+    def __init__(self, old, new):
         super().__init__()
         self.clients = {"old": old, "new": new}
-        self.value = value
         # {server: {key: the monotonic time of its acknowledgement}}
         self.acknowledged = {"old": {}, "new": {}}
 
@@ -46,7 +45,7 @@ class MovingWriter(Background):
             for name, client in self.clients.items():
                 key = f"written:{time.monotonic_ns()}"
                 try:
-                    client.set(key, self.value)
+                    client.set(key, "x")
                 except redis.RedisError:
                     continue
                 self.acknowledged[name][key] = time.monotonic()

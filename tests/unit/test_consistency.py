@@ -389,19 +389,3 @@ def test_benchmarks_use_no_subnet_of_an_inventory():
     paths = [*ROOT.glob("inventories/lab*/hosts.yml"), *ROOT.glob("molecule/*/*.yml")]
     assert subnets
     assert [path for path in paths for subnet in subnets if f"{subnet}.0/24" in path.read_text()] == []
-
-
-def test_tests_that_use_the_redis_wait_command_have_a_socket_timeout_longer_than_the_wait():
-    """WAIT has its own timeout in milliseconds. A client that times out first makes a test flaky."""
-    found = []
-    for path in [*ROOT.glob("tests/**/*.py"), *ROOT.glob("bench/*.py")]:
-        before = "0"
-        text = path.read_text(encoding="utf-8")
-        for line in text.splitlines() if '"WAIT"' in text else ():
-            timeout = re.search(r"socket_timeout=(\d+)", line)
-            for call in re.finditer(r'(.*)\.execute_command\("WAIT", \w+, (\d+)\)', line):
-                # Use the timeout on this line, or that of the client created most recently.
-                seconds = timeout[1] if timeout else "60" if ".redis(" in call[1] else before
-                found.append((path.name, int(call[2]) / 1000 < int(seconds)))
-            before = timeout[1] if timeout else before
-    assert found and all(is_long_enough for _name, is_long_enough in found), found

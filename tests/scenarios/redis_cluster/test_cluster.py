@@ -1,4 +1,4 @@
-"""The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps of these events."""
+"""The playbooks operate a Redis Cluster without losing writes. `make drill` limits the write gaps."""
 
 import functools
 from concurrent.futures import ThreadPoolExecutor

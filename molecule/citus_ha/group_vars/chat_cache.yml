@@ -1,1 +1,0 @@
-../../shared/group_vars/chat_cache.yml
