@@ -1,4 +1,4 @@
-"""Entry points that no other stage runs: the drills."""
+"""Entry points that no other stage runs: the drills and benchmarks."""
 
 import subprocess
 import sys
@@ -6,9 +6,10 @@ from pathlib import Path
 
 import pytest
 
-DRILLS = Path(__file__).resolve().parents[1] / "drill"
+ROOT = Path(__file__).resolve().parents[2]
 
 
-@pytest.mark.parametrize("name", ["run", "citus_downtime", "citus_ha", "clients", "large"])
-def test_failure_drill_scripts_can_be_imported(name):
-    subprocess.run([sys.executable, "-c", f"import {name}"], cwd=DRILLS, check=True)
+@pytest.mark.parametrize("directory", ["tests/drill", "bench"])
+def test_scripts_can_be_imported(directory):
+    names = sorted(path.stem for path in (ROOT / directory).glob("*.py") if "__main__" in path.read_text("utf-8"))
+    subprocess.run([sys.executable, "-c", f"import {', '.join(names)}"], cwd=ROOT / directory, check=True)
