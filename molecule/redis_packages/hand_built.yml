@@ -1,4 +1,4 @@
-# The deployment that build_by_hand.yml builds, as redis_adopt.yml describes it.
+# The deployment that build_by_hand.yml builds, as redis_adopt.yml describes it. The drill `lifecycle` uses these hosts too.
 all:
   vars:
     lab_network: packages

@@ -1,4 +1,4 @@
-# The hosts of the drill `migration` (tests/drill/migration_events.py): a Sentinel deployment on Redis 7.0, and the machines that it moves to.
+# The hosts of the drill `migration` (tests/drill/lifecycle_events.py): a Sentinel deployment on Redis 7.0, and the machines that it moves to.
 all:
   vars:
     lab_network: migration

@@ -47,9 +47,12 @@ class Deployment:
     def run_operation(self, name, **more):
         return self.run({"cistern_target": self.name, **more}, name)
 
-    def kill_run(self, reached):
-        """Start redis.yml, and kill it and its remote modules as soon as `reached()` is true."""
-        process = self.playbook.start(options=self.options)
+    def kill_operation(self, reached, name, **more):
+        self.kill_run(reached, {"cistern_target": self.name, **more}, name)
+
+    def kill_run(self, reached, more=None, name=None):
+        """Start a playbook, and kill it and its remote modules as soon as `reached()` is true."""
+        process = self.playbook.start(more, self.options, name)
         while not reached():
             if process.poll() is not None:
                 raise AssertionError(f"the playbook exited before it could be killed:\n{process.communicate()[0]}")
@@ -58,6 +61,10 @@ class Deployment:
         # One instance per machine.
         faults.kill_modules({node.address: node for node in self.nodes.values()}.values())
         process.communicate()
+
+    def provision(self):
+        """Provision the deployment on new hosts."""
+        self.run()
 
     def settle(self):
         """Apply any changes that are expected after an event, before idempotence is checked."""

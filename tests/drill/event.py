@@ -18,13 +18,14 @@ class Event:
     """A fault or operation that is run under load.
 
     `lost` limits the number of lost writes. `gap` limits write downtime, in seconds or as a function of the failure
-    detection time. If `lost` is None, the loss is only reported.
+    detection time. With None, the value is only reported. `before` runs before the load starts.
     """
 
     title: str
     lost: int | None
-    gap: float | Callable
+    gap: float | Callable | None
     action: Callable
+    before: Callable | None = None
 
     def gap_limit(self, timeout):
         return self.gap(timeout) if callable(self.gap) else self.gap
@@ -33,9 +34,9 @@ class Event:
 class Events(dict):
     """{name: Event} for one kind of deployment, in execution order."""
 
-    def event(self, name, title, lost, gap):
+    def event(self, name, title, lost, gap, before=None):
         def register(function):
-            self[name] = Event(title, lost, gap, function)
+            self[name] = Event(title, lost, gap, function, before)
             return function
 
         return register

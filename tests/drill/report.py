@@ -37,7 +37,7 @@ class EventResult:
         lost = self.result.missing or []
         if self.event.lost is not None and len(lost) > self.event.lost:
             reasons.append(f"{len(lost)} acknowledged writes were lost")
-        if self.gap > limit:
+        if limit is not None and self.gap > limit:
             reasons.append(f"writes were unavailable for {self.gap:.1f} s")
         # Writes after the gap were acknowledged by the new primary and must not be lost.
         recovered_at = self.result.began + self.result.gap_began + self.result.longest_write_gap
@@ -49,6 +49,8 @@ class EventResult:
     def limits(self):
         limit = self.event.gap_limit(self.timeout)
         lost = "loss not limited" if self.event.lost is None else f"{self.event.lost} lost"
+        if limit is None:
+            return f"{lost}, next run completes"
         return f"{lost}, gap up to {limit:g} s"
 
     def row(self):
@@ -80,6 +82,27 @@ class EventResult:
             parts.append(f"{self.result.reads_wrong} of {self.result.reads} reads did not see an acknowledged write")
         parts += [f"failed: {first_line(reason)}" for reason in self.failures()]
         return "; ".join(parts)
+
+
+class TransitionResult(EventResult):
+    """The measurements of a change during which no request may fail. `details` is the number of playbook runs."""
+
+    head = ("Change", "Playbook runs", "Failed requests", "Longest write gap")
+
+    def failed(self):
+        return sum(each["count"] for each in self.result.errors.values())
+
+    def failures(self):
+        errors = ", ".join(f"{kind} {each['count']}" for kind, each in self.result.errors.items())
+        return [*super().failures(), *([f"{self.failed()} requests failed ({errors})"] if errors else [])]
+
+    def row(self):
+        requests = self.result.acknowledged + self.result.reads + self.failed()
+        title, *_others, verdict = super().row()
+        return [title, self.details, f"{self.failed()} of {requests}", f"{self.gap:.2f} s", verdict]
+
+    def note(self):
+        return dataclasses.replace(self, details="").note() if self.details else super().note()
 
 
 def first_line(text):

@@ -23,9 +23,10 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "scenarios"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
 
 import cluster_events
-import migration_events
+import lifecycle_events
 import redis
 import report
+import security_events
 import sentinel_events
 from cluster import Cluster
 from conftest import Playbook
@@ -45,13 +46,20 @@ class Drill:
     kind: type
     scenario: str
     events: Events
+    result_class: type = report.EventResult
     inventory: str = "inventory.yml"
 
 
 DRILLS = {
     "sentinel": Drill(SentinelDeployment, "redis_sentinel", sentinel_events.EVENTS),
     "cluster": Drill(Cluster, "redis_cluster", cluster_events.EVENTS),
-    "migration": Drill(migration_events.Migrating, "valkey", migration_events.EVENTS, inventory="migration.yml"),
+    "security-cluster": Drill(
+        security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, result_class=report.TransitionResult
+    ),
+    "lifecycle": Drill(
+        lifecycle_events.HandBuilt, "redis_packages", lifecycle_events.LIFECYCLE, inventory="hand_built.yml"
+    ),
+    "migration": Drill(lifecycle_events.Migrating, "valkey", lifecycle_events.MIGRATION, inventory="migration.yml"),
 }
 
 
@@ -89,9 +97,14 @@ def run_event(deployment, event, problems):
     return details
 
 
-def measure(deployment, event, timeout):
-    """Run one event under load, and return its measurements."""
+def measure(deployment, event, timeout, kind):
+    """Run one event under load, and return its measurements as an instance of `kind`."""
     problems = []
+    if event.before:
+        try:
+            event.before(deployment)
+        except ERRORS as error:
+            problems.append(f"event setup failed: {error}")
     with Heartbeat() as machine, deployment.new_load() as load:
         details = run_event(deployment, event, problems)
     try:
@@ -101,17 +114,17 @@ def measure(deployment, event, timeout):
         problems.append(f"could not check for lost writes: {error!r}")
     result = load.result()
     print(f"    {result.summary()}")
-    return report.EventResult(event, result, machine.gap(load), timeout, details, problems)
+    return kind(event, result, machine.gap(load), timeout, details, problems)
 
 
-def run_events(deployment, selected_events):
+def run_events(deployment, selected_events, kind=report.EventResult):
     """Run events in order and return their results. Stop if the deployment does not recover."""
     deployment.wait_until_healthy()
     timeout = int(deployment.settings()[deployment.timeout]) / 1000
     results = []
     for number, event in enumerate(selected_events, 1):
         print(f"{time.strftime('%H:%M:%S')} {number} of {len(selected_events)}: {event.title}", flush=True)
-        outcome = measure(deployment, event, timeout)
+        outcome = measure(deployment, event, timeout, kind)
         results.append(outcome)
         for reason in outcome.failures():
             print(f"    FAILED: {reason}")
@@ -130,8 +143,8 @@ def run_drill(name, names, inventory, keep):
     manage_hosts("up", inventory)
     try:
         deployment = chosen.kind(inventory, Playbook(str(inventory.resolve())))
-        deployment.run()
-        results = run_events(deployment, [chosen.events[each] for each in names])
+        deployment.provision()
+        results = run_events(deployment, [chosen.events[each] for each in names], chosen.result_class)
         settings = deployment.settings() if len(results) == len(chosen.events) else None
     finally:
         if not keep:

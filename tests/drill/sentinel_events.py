@@ -94,3 +94,49 @@ def partition(cache):
     majority_lost = [write for write in cache.load.verify() if write.at > onset + 1]
     assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
     return details
+
+
+def watch_write_pause(cache):
+    """Return a predicate that is true once the primary has received another CLIENT PAUSE."""
+    client = cache.primary().direct()
+
+    def pauses():
+        return client.info("commandstats").get("cmdstat_client|pause", {}).get("calls", 0)
+
+    before = pauses()
+    return lambda: pauses() > before
+
+
+def recover(cache):
+    """Wait for the deployment to recover unaided. A killed playbook may leave writes paused for a minute."""
+    cache.load.wait_steady(within=120)
+    cache.wait_until_healthy()
+
+
+@event("switchover-killed", "playbook killed during a switchover", lost=0, gap=None)
+def switchover_killed(cache):
+    notes = []
+    for kill_point in ("writes were paused", "a replica was promoted"):
+        old, replicas = cache.primary(), cache.replicas()
+        is_paused = watch_write_pause(cache)
+        promoted = [node.role for node in replicas]
+        reached = is_paused if not notes else lambda roles=promoted: any(role() == "master" for role in roles)
+        cache.kill_operation(reached, "redis_switchover")
+        recover(cache)
+        notes.append(f"killed after {kill_point}: primary {'unchanged' if cache.primary() is old else 'changed'}")
+    old = cache.primary()
+    cache.run_operation("redis_switchover")
+    assert cache.primary() is not old, "the next run did not complete a switchover"
+    return "; ".join(notes)
+
+
+@event("restart-killed", "playbook killed during a rolling restart", lost=0, gap=None)
+def restart_killed(cache):
+    before = cache.run_ids()
+    cache.kill_operation(lambda: cache.restarted_since(before), "redis_restart")
+    recover(cache)
+    cache.kill_operation(watch_write_pause(cache), "redis_restart")
+    recover(cache)
+    cache.run_operation("redis_restart")
+    assert cache.restarted_since(before) == set(cache.nodes), "the next run did not restart all nodes"
+    return "killed after the first node restarted, and again while writes were paused"

@@ -3,6 +3,7 @@
 import contextlib
 import socket
 
+import faults
 import instances
 import redis
 from redis.backoff import NoBackoff
@@ -41,6 +42,21 @@ class Proxied:
             prefix = "queue" if port == QUEUE_PORT else "cache"
             return next(each for name, each in self.servers.items() if prefix in name and each.address == address)
         return None
+
+    def isolate_primary(self):
+        """Cut the primary's machine off until another server has replaced it. Return the previous primary."""
+        old = wait_for(self.find_server, 60)
+        # Otherwise the server would reject writes by itself.
+        old.direct().config_set("min-replicas-to-write", 0)
+        faults.partition_host(old)
+        wait_for(lambda: self.find_server() not in (None, old), 90)
+        return old
+
+    def reconnect_to_clients_only(self, old):
+        """Let the applications reach a previous primary, which still acts as a primary and has its own Sentinel."""
+        faults.heal_partition(old)
+        faults.partition_host(old, [each for each in self.caches.values() if each is not old])
+        assert old.role() == "master"
 
     def wait_until_healthy(self):
         def is_healthy():

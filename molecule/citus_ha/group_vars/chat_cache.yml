@@ -1,0 +1,1 @@
+../../shared/group_vars/chat_cache.yml
