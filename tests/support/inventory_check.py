@@ -16,14 +16,17 @@ from unittest import mock
 from ansible.errors import AnsibleError
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultSecret
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, init_plugin_loader, lookup_loader
 from ansible.template import Templar
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
+from example_passwords import VAULT_PASSWORD
 
 ROOT = Path(__file__).resolve().parents[2]
+VAULT_SECRETS = [("default", VaultSecret(VAULT_PASSWORD.encode()))]
 LAB_ADDRESS = re.compile(r"\b10\.213\.\d+\.\d+")
 
 
@@ -80,6 +83,7 @@ def find_address_errors(hostvars: HostVars) -> Iterator[str]:
 
 def list_errors(sources: list[str]) -> list[str]:
     loader = DataLoader()
+    loader.set_vault_secrets(VAULT_SECRETS)
     try:
         inventory = InventoryManager(loader, sources)
         manager = VariableManager(loader, inventory)

@@ -1,7 +1,4 @@
-"""The inventories of the labs, scenarios, drills and benchmarks are valid, and use only their own addresses.
-
-tests/integration/playbooks/test_example_inventories.py validates the examples, which need other passwords.
-"""
+"""The inventories of the examples, labs, scenarios, drills and benchmarks are valid, and use only their addresses."""
 
 import importlib
 import json
@@ -16,11 +13,12 @@ from pathlib import Path
 import pytest
 import stack
 import yaml
+from example_passwords import OWN_PASSWORDS
 
 ROOT = Path(__file__).resolve().parents[2]
 # Parts of inventories, test cases, and the files that a benchmark leaves behind.
 SKIPPED = re.compile(r"(^|/)\.|/node_modules|^(tests/changes/stacks|tests/unit/cases|bench/inventory|collections)\b")
-EXAMPLES = {path / "hosts.yml" for path in ROOT.glob("inventories/*") if not path.name.startswith("lab")}
+EXAMPLES = {f"inventories/{name}/hosts.yml" for name in ("dev", "staging", "production")}
 # Files that a lab run creates in lab/.state, and that inventories read.
 STATE_FILES = {
     "id_ed25519": "-----BEGIN OPENSSH PRIVATE KEY-----",
@@ -43,7 +41,7 @@ def is_inventory(path: Path) -> bool:
 def find_inventories() -> Iterator[str]:
     for directory, children, files in os.walk(ROOT):
         children[:] = [name for name in children if not SKIPPED.search(os.path.relpath(f"{directory}/{name}", ROOT))]
-        paths = {Path(directory, name) for name in files if name.endswith(".yml")} - EXAMPLES
+        paths = {Path(directory, name) for name in files if name.endswith(".yml")}
         yield from (str(path.relative_to(ROOT)) for path in paths if is_inventory(path))
 
 
@@ -54,6 +52,12 @@ def list_sources(path: Path) -> list[Path]:
         return [path]
     base = re.match(r"#.*?([\w./]+\.yml)", text)
     return [*list_sources(path.parent / (base[1] if base else "inventory.yml")), path]
+
+
+def replace_passwords(inventory: Path) -> None:
+    """Ansible reads the files of a group in alphabetical order, and the last value wins."""
+    for group in inventory.with_name("group_vars").iterdir():
+        (group / "zz_passwords.json").write_text(OWN_PASSWORDS)
 
 
 def write_subnet(directory: Path, network: str) -> Path:
@@ -105,13 +109,15 @@ def write_mistakes(root: Path) -> Iterator[list[Path]]:
 def test_inventories_are_valid(tmp_path):
     """Works on copies, so that the result does not depend on the contents of lab/.state."""
     found = sorted(find_inventories())
-    assert {"inventories/lab/hosts.yml", "tests/drill/full_cache/sentinel.yml", "tests/vm/inventory.yml"} <= {*found}
+    assert {*EXAMPLES, "tests/drill/full_cache/sentinel.yml", "tests/vm/inventory.yml"} <= {*found}
     ignored = shutil.ignore_patterns(".*", "__pycache__", "node_modules")
     for directory in {Path(name).parent for name in found}:
         shutil.copytree(ROOT / directory, tmp_path / directory, ignore=ignored, dirs_exist_ok=True)
     (tmp_path / "lab/.state").mkdir(parents=True)
     for name, text in STATE_FILES.items():
         (tmp_path / "lab/.state" / name).write_text(text)
+    for name in EXAMPLES:
+        replace_passwords(tmp_path / name)
     inventories = [list_sources(tmp_path / name) for name in found]
     with pytest.MonkeyPatch.context() as patch:
         inventories += [*write_stacks(tmp_path, patch), *write_benchmarks(tmp_path, patch), *write_mistakes(tmp_path)]

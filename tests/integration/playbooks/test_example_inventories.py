@@ -8,24 +8,19 @@ import sys
 from pathlib import Path
 
 import pytest
+from example_passwords import OWN_PASSWORDS, VAULT_PASSWORD
 from messages import Message, extract_messages
 
 ROOT = Path(__file__).resolve().parents[3]
 ENVIRONMENTS = sorted(path.name for path in ROOT.glob("inventories/*") if path.is_dir())
 PLAYBOOKS = sorted(f"playbooks/{path.name}" for path in ROOT.glob("playbooks/*.yml"))
-OWN_PASSWORDS = json.dumps(
-    {
-        **{f"{name}_password": f"not-published-{name}" for name in ("redis", "redis_sentinel", "citus")},
-        "redis_users": [{"name": "chat", "rules": "+ping", "password": "not-published-anywhere"}],
-    }
-)
 
 
 @pytest.fixture
 def play(tmp_path):
     """Return a function that runs playbooks with the vault password. `.contacted` is true if SSH was called."""
     password, ssh, mark = tmp_path / "password", tmp_path / "ssh", tmp_path / "contacted"
-    password.write_text("cistern-example", encoding="utf-8")
+    password.write_text(VAULT_PASSWORD, encoding="utf-8")
     ssh.write_text(f"#!/bin/sh\ntouch {mark}\nexit 255\n", encoding="utf-8")
     ssh.chmod(0o755)
 
