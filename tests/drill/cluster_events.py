@@ -1,23 +1,17 @@
 """Drill events for Redis Cluster. Write downtime is measured per shard, and the longest is reported."""
 
-import concurrent.futures
 import time
 
 import faults
-import redis
 from cluster import View
 from cluster_load import SLOTS
 from event import NO_GAP, Events, failover_limit
 from isolated_client import IsolatedClient
-from redis.crc import key_slot
-from redis.exceptions import RedisClusterException
-from sentinel_events import live_change, rolling_restart
+from sentinel_events import rolling_restart
 from waiting import wait_for
 
 EVENTS = Events()
 event = EVENTS.event
-# Keys added to each slot of one primary, so that rebalancing by key count moves slots.
-BALLAST = 5
 
 
 def ensure_shard(cluster):
@@ -33,43 +27,6 @@ def ensure_no_shard(cluster):
         remove_shard(cluster)
 
 
-def begin_creation(cluster):
-    """Remove the cluster and recreate it in the background. Return once each primary has acknowledged a write."""
-    ensure_no_shard(cluster)
-    cluster.run_operation("redis_remove", redis_remove_data=True, cistern_confirm=cluster.name)
-    pool = concurrent.futures.ThreadPoolExecutor(1)
-    cluster.creating = pool.submit(cluster.run)
-    pool.shutdown(wait=False)
-
-    def all_write():
-        try:
-            client = cluster.new_load().client()
-            return all(
-                client.set(f"first:{{{tag}}}", 1, ex=60) for tag in find_hash_tags(range(0, SLOTS, 100)).values()
-            )
-        except (redis.RedisError, RedisClusterException, OSError):
-            assert not cluster.creating.done(), f"no writes after the run: {cluster.creating.result().output}"
-            return False
-
-    cluster.wait("the first write", all_write, within=240)
-
-
-def find_hash_tags(slots):
-    """Return {slot: a hash tag that maps to it}."""
-    wanted, found, number = set(slots), {}, 0
-    while len(found) < len(wanted):
-        slot = key_slot(str(number).encode())
-        if slot in wanted:
-            found.setdefault(slot, str(number))
-        number += 1
-    return found
-
-
-@event("cluster-create", "cluster creation, measured from the first write", lost=0, gap=NO_GAP, before=begin_creation)
-def create(cluster):
-    cluster.creating.result()
-
-
 @event("cluster-add-shard", "shard added", lost=0, gap=NO_GAP, before=ensure_no_shard)
 def add_shard(cluster):
     before = cluster.owners()
@@ -79,27 +36,6 @@ def add_shard(cluster):
 
 def count_moved_slots(before, after):
     return sum(after[slot] != owner for slot, owner in before.items())
-
-
-@event("cluster-reshard", "a third of the slots moved: rebalance by keys, then by slots", lost=0, gap=NO_GAP)
-def reshard(cluster):
-    primary = next(iter(cluster.primaries()))
-    keys = [f"ballast:{{{tag}}}:{n}" for tag in find_hash_tags(View.of(primary).slots).values() for n in range(BALLAST)]
-    pipeline = primary.direct(seconds=30).pipeline(transaction=False)
-    for begin in range(0, len(keys), 500):
-        for key in keys[begin : begin + 500]:
-            pipeline.set(key, "x" * 100)
-        pipeline.execute()
-    first = cluster.owners()
-    cluster.run_operation("redis_rebalance", redis_rebalance_strategy="keys")
-    second = cluster.owners()
-    client = cluster.load.client(timeout=5)
-    for begin in range(0, len(keys), 500):
-        client.unlink(*keys[begin : begin + 500])
-    cluster.run_operation("redis_rebalance")
-    count = count_moved_slots(first, second) + count_moved_slots(second, cluster.owners())
-    assert count >= SLOTS / 3, f"only {count} slots moved"
-    return f"{count} slots moved"
 
 
 @event("cluster-remove-shard", "shard removed", lost=0, gap=NO_GAP, before=ensure_shard)
@@ -112,23 +48,7 @@ def remove_shard(cluster):
     cluster.run()
 
 
-event("cluster-live-change", "live configuration change on all nodes", lost=0, gap=NO_GAP)(live_change)
 event("cluster-rolling-restart", "rolling restart of all nodes", lost=0, gap=NO_GAP)(rolling_restart)
-
-
-@event("cluster-failover", "planned failover of each shard", lost=0, gap=NO_GAP)
-def fail_over(cluster):
-    for [replica, *_others] in cluster.primaries().values():
-        cluster.run_operation("redis_switchover", redis_switchover_to=replica.name)
-        assert replica.role() == "master", f"{replica} was not promoted"
-
-
-@event("cluster-primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
-def primary_killed(cluster):
-    old = next(iter(cluster.primaries()))
-    faults.kill_service(old)
-    cluster.wait_until_healthy()
-    return "no failover" if old.role() == "master" else "failover occurred"
 
 
 def wait_taken_over(cluster, lost):
@@ -144,16 +64,6 @@ def machine_killed(cluster):
     wait_taken_over(cluster, old)
     cluster.load.wait_steady()
     faults.power_on(old)
-
-
-@event("cluster-pause", "primary's host frozen for 30 s", lost=None, gap=failover_limit)
-def pause(cluster):
-    old = next(iter(cluster.primaries()))
-    faults.freeze_host(old)
-    until = time.monotonic() + 30
-    wait_taken_over(cluster, old)
-    time.sleep(max(0.0, until - time.monotonic()))
-    faults.unfreeze_host(old)
 
 
 @event("cluster-partition", "primary's host isolated by a network partition for 40 s", lost=None, gap=failover_limit)

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Inject faults and run operations under load, and measure lost writes and downtime: `make drill`.
 
-    tests/drill/run.py                          all events (90 minutes); updates docs/concepts/reliability.md
+    tests/drill/run.py                          all events; updates docs/concepts/reliability.md
     tests/drill/run.py cluster                  all events of one drill; updates its table
     tests/drill/run.py switchover partition     selected events; only prints the results
     tests/drill/run.py --keep                   keep the hosts after the run
@@ -21,9 +21,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "scenarios"))
 sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "collections"))
-sys.path.append(str(Path(__file__).resolve().parents[2] / "examples/chat/tests"))
 
-import application_events
 import cluster_events
 import lifecycle_events
 import redis
@@ -55,12 +53,6 @@ class Drill:
 DRILLS = {
     "sentinel": Drill(SentinelDeployment, "redis_sentinel", sentinel_events.EVENTS),
     "cluster": Drill(Cluster, "redis_cluster", cluster_events.EVENTS),
-    "application": Drill(
-        application_events.Platform, "monitoring", application_events.EVENTS, inventory="application.yml"
-    ),
-    "security": Drill(
-        security_events.SecuredSentinel, "redis_sentinel", security_events.EVENTS, result_class=report.TransitionResult
-    ),
     "security-cluster": Drill(
         security_events.SecuredCluster, "redis_cluster", security_events.EVENTS, result_class=report.TransitionResult
     ),

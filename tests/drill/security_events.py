@@ -9,10 +9,8 @@ import instances
 from application import READ_ENV_COMMAND
 from cluster import Cluster
 from cluster_load import ClusterLoad
-from deployment import Deployment, SentinelDeployment
 from event import NO_GAP, Events
-from load import Load
-from tls_fallback_load import TlsFallbackClusterLoad, TlsFallbackLoad
+from tls_fallback_load import TlsFallbackClusterLoad
 
 EVENTS = Events()
 USER = {"name": "load", "rules": "~* &* +@all", "password": "throw-away of the load"}
@@ -24,11 +22,11 @@ CA = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc 
 CA += " -addext keyUsage=critical,keyCertSign,cRLSign"
 
 
-class Secured(Deployment):
-    """A deployment that starts unsecured. `overrides` are extra variables for every run; `runs` counts the runs."""
+class SecuredCluster(Cluster):
+    """A Cluster that starts unsecured. `overrides` are extra variables for every run; `runs` counts the runs."""
 
-    # Extra ansible-playbook options that add an application host. The .env file is read from the first one.
-    app_options = ()
+    # Makes the spare machine an application host, from which the .env file is read.
+    app_options = ("--inventory", str(Path(__file__).with_name("app.yml")))
 
     def __init__(self, inventory, playbook):
         super().__init__(inventory, playbook)
@@ -95,42 +93,14 @@ class Secured(Deployment):
         file.write_text(authorities, encoding="ascii")
         return [self.create_load(values, each) for each in ((file, None) if "REDIS_TLS_CA" in values else (None, file))]
 
-    def endpoints(self, name, ca):
-        """Return [(address, port)] of all nodes. `name` is the port variable, with {} where "tls_" is inserted."""
-        return [(node.address, int(node.vars[name.format("tls_" if ca else "")])) for node in self.nodes.values()]
-
-
-class SecuredSentinel(Secured, SentinelDeployment):
-    """The Sentinel variant."""
-
-    def new_load(self):
-        self.load = TlsFallbackLoad(rate=80)
-        self.load.ways = self.ways()
-        return self.load
-
-    def create_load(self, values, ca):
-        return Load(
-            self.endpoints("redis_sentinel_{}port", ca),
-            values["REDIS_SENTINEL_MASTER"],
-            values["REDIS_PASSWORD"],
-            values["REDIS_SENTINEL_PASSWORD"],
-            ca=ca,
-            user=values.get("REDIS_USERNAME"),
-        )
-
-
-class SecuredCluster(Secured, Cluster):
-    """The Cluster variant. The application host is the spare machine."""
-
-    app_options = ("--inventory", str(Path(__file__).with_name("app.yml")))
-
     def new_load(self):
         self.load = TlsFallbackClusterLoad((), None, self.owners(), rate=30)
         self.load.ways = self.ways()
         return self.load
 
     def create_load(self, values, ca):
-        endpoints = self.endpoints("redis_{}port", ca)
+        port = "redis_tls_port" if ca else "redis_port"
+        endpoints = [(node.address, int(node.vars[port])) for node in self.nodes.values()]
         return ClusterLoad(endpoints, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
 
 

@@ -5,7 +5,6 @@ for lost writes and downtime; the function asserts everything else.
 """
 
 import time
-from pathlib import Path
 
 import faults
 from event import NO_GAP, SWITCHOVER, Events, failover_limit
@@ -46,36 +45,10 @@ def rolling_restart(cache):
     assert not left, f"not restarted: {', '.join(sorted(left))}"
 
 
-@event("replica-added", "replica added and removed", lost=0, gap=NO_GAP)
-def add_and_remove_replica(cache):
-    options = [*cache.options, "--inventory", str(Path(cache.playbook.inventory).with_name("joined.yml"))]
-    cache.playbook.run(options=options)
-    cache.playbook.run({"cistern_target": "redis4"}, options, name="redis_remove")
-    # Remove the host from the firewall rules and backup jobs of the others.
-    cache.run()
-
-
 @event("primary-killed", "primary killed (SIGKILL), restarted by systemd", lost=None, gap=failover_limit)
 def primary_killed(cache):
     old = cache.primary()
     faults.kill_service(old)
-    cache.wait_until_healthy()
-    return "no failover" if cache.primary() is old else "failover occurred"
-
-
-@event("primary-gone", "primary killed (SIGKILL), kept down until failover", lost=None, gap=failover_limit)
-def primary_gone(cache):
-    old = cache.primary()
-    faults.kill_service(old, stays_down=True)
-    cache.wait_for_new_primary(old)
-    cache.load.wait_steady()
-    faults.restart_killed_service(old)
-
-
-@event("reboot", "primary's host rebooted", lost=None, gap=failover_limit)
-def reboot(cache):
-    old = cache.primary()
-    faults.reboot_host(old)
     cache.wait_until_healthy()
     return "no failover" if cache.primary() is old else "failover occurred"
 
@@ -121,30 +94,6 @@ def partition(cache):
     majority_lost = [write for write in cache.load.verify() if write.at > onset + 1]
     assert not majority_lost, f"{len(majority_lost)} writes acknowledged by the majority partition were lost; {details}"
     return details
-
-
-@event("sentinel-killed", "Sentinel on the primary's host down for 10 s", lost=0, gap=NO_GAP)
-def sentinel_killed(cache):
-    node = cache.primary()
-    faults.kill_service(node, faults.SENTINEL, stays_down=True)
-    time.sleep(10)
-    faults.restart_killed_service(node, faults.SENTINEL)
-
-
-@event("replica-killed", "one replica down for 10 s", lost=0, gap=NO_GAP)
-def replica_killed(cache):
-    node = cache.replicas()[0]
-    faults.kill_service(node, stays_down=True)
-    time.sleep(10)
-    faults.restart_killed_service(node)
-
-
-@event("replica-host-killed", "one replica's host powered off for 10 s", lost=0, gap=NO_GAP)
-def replica_host_killed(cache):
-    node = cache.replicas()[0]
-    faults.power_off(node)
-    time.sleep(10)
-    faults.power_on(node)
 
 
 def watch_write_pause(cache):

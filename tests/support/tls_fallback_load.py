@@ -6,12 +6,12 @@ import time
 
 import redis
 from cluster_load import ClusterLoad
-from load import RETRY_AFTER, TIMEOUT, Load
+from load import RETRY_AFTER, TIMEOUT
 from redis.exceptions import RedisClusterException
 
 
-class TlsFallbackMixin:
-    """A mixin for Load classes. `ways` are idle Load objects that provide clients, in order of preference.
+class TlsFallbackClusterLoad(ClusterLoad):
+    """`ways` are idle Load objects that provide clients, in order of preference.
 
     A request fails only if it fails with all of them.
     """
@@ -26,14 +26,6 @@ class TlsFallbackMixin:
     def _failed(self, error, client):
         self.errors.note(error, time.monotonic())
         self._stop.wait(random.uniform(*RETRY_AFTER))
-
-
-class TlsFallbackLoad(TlsFallbackMixin, Load):
-    """The fallback workload for a Sentinel deployment."""
-
-
-class TlsFallbackClusterLoad(TlsFallbackMixin, ClusterLoad):
-    """The fallback workload for a Redis Cluster."""
 
 
 class _Client:

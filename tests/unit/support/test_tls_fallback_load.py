@@ -4,7 +4,7 @@ import types
 
 import pytest
 import redis
-from tls_fallback_load import TlsFallbackLoad
+from tls_fallback_load import TlsFallbackClusterLoad
 
 
 class FakeTransport:
@@ -25,7 +25,7 @@ class FakeTransport:
 
 @pytest.fixture
 def load():
-    return TlsFallbackLoad()
+    return TlsFallbackClusterLoad((), None)
 
 
 def test_load_generator_reports_an_error_only_if_every_connection_method_fails(load):
