@@ -134,9 +134,10 @@ def test_only_ansible_compat_uses_the_internals_of_ansible():
     assert [path.name for path in modules() if pattern.search(path.read_text("utf-8"))] == ["ansible_compat.py"]
 
 
-def test_package_init_files_are_empty():
+def test_package_init_files_are_empty_apart_from_the_import_hooks():
     """Ansible sends a package's __init__.py to the host with each module of the package."""
-    assert [str(path) for path in PLUGINS.rglob("__init__.py") if path.read_text(encoding="utf-8")] == []
+    found = {str(path.parent.relative_to(PLUGINS)) for path in PLUGINS.rglob("__init__.py") if path.stat().st_size}
+    assert found == {"module_utils/host", "plugin_utils"}
 
 
 def test_imports_have_no_cycles_at_any_level():
