@@ -21,6 +21,8 @@ LIMITS = {
     "defaults": {"unchanged": 0.75, "change": 0.95, "first": 1.35},
 }
 LIMITED_HOSTS = 4
+# The samples of a first run, each on new hosts.
+FIRST_RUNS = 3
 # An unchanged site.yml, as a multiple of a ping.
 SITE_LIMIT = 3.5
 # An unchanged run of Citus with high availability, as a multiple of a run without it on as many hosts.
@@ -122,7 +124,7 @@ def format_markdown(data):
         f"Measured on {data['date']}, with the controller and all hosts on one machine ({machine['cores']} cores, "
         f"{machine['memory_mb'] / 1024:.0f} GB); "
         + ", ".join(f"{name} {version}" for name, version in versions.items())
-        + f". Rounds: {data['repeat']} ({-(-data['repeat'] // 3)} for first runs).",
+        + f". Rounds: {data['repeat']} ({min(data['repeat'], FIRST_RUNS)} for first runs).",
     ]
     return "\n".join(lines) + "\n"
 

@@ -1,8 +1,8 @@
 """Time Cistern, a shell script, pyinfra and third-party roles: first run, unchanged run, and one changed setting.
 
-    make bench                            everything: 1, 4 and 8 hosts, and all the setups listed below
+    make bench                            everything: 4 hosts, and all the setups listed below
     BENCH_HOSTS="1 4" make bench          only these host counts (up to 8) or setups
-    BENCH_REPEAT=3 make bench             rounds (default 5); first runs are repeated a third as often
+    BENCH_REPEAT=3 make bench             rounds (default 5); first runs have at most 3
     BENCH_PEERS=~/roles make bench        also time each role in ~/roles
     BENCH_HOSTS="4 defaults site ha" BENCH_PEERS=~/roles python bench/run.py      only the runs that have limits
 
@@ -14,8 +14,7 @@ The tools alternate within each round, so background load affects all of them; t
 its own hosts, which are recreated before every first run. After each run, the servers' configuration is verified
 (not timed), and a tool that fails is excluded. `ping` is `ansible all -m ping -b` on Cistern's hosts.
 
-A complete run updates bench/results.json and docs/concepts/performance.md. A run that includes tls
-updates docs/redis/tls.md.
+A complete run updates docs/concepts/performance.md. A run that includes tls updates docs/redis/tls.md.
 """
 
 import os
@@ -32,9 +31,9 @@ import tls
 
 HOSTS_PY = provisioners.ROOT / "lab" / "hosts.py"
 ALL_HOSTS = provisioners.INVENTORY / "all.yml"
-DEFAULT_HOST_COUNTS = [1, 4, 8]
 KINDS = ["sentinel", "tls", "citus"]
 LARGE_SETUPS = ["defaults", "many", "site", "ha"]
+EVERYTHING = [str(report.LIMITED_HOSTS), *KINDS, *LARGE_SETUPS]
 # The maxmemory setting alternates between these values.
 SMALL, BIG = "128mb", "192mb"
 BYTES = {SMALL: 128 << 20, BIG: 192 << 20}
@@ -180,7 +179,7 @@ class Bench:
     def run_host_count(self, count, repeat):
         """Time first, unchanged and changed runs on `count` hosts."""
         hosts = f"{count} host{'s' if count > 1 else ''}"
-        firsts = -(-repeat // 3)
+        firsts = min(repeat, report.FIRST_RUNS)
         for round_index in range(firsts):
             print(f"{hosts}: creating hosts", flush=True)
             recreate_hosts(self.participants, count)
@@ -194,7 +193,7 @@ class Bench:
 
 def main():
     provisioners.compile_ansible()
-    selection = os.environ.get("BENCH_HOSTS", "1 4 8 sentinel tls citus defaults many site ha").split()
+    selection = os.environ.get("BENCH_HOSTS", " ".join(EVERYTHING)).split()
     sizes = [int(word) for word in selection if word.isdigit()]
     repeat = int(os.environ.get("BENCH_REPEAT", "5"))
     peers = os.environ.get("BENCH_PEERS", "")
@@ -239,12 +238,8 @@ def main():
     bench.restarted |= defaults.restarted
     benches = {"runs": bench, "defaults": defaults, "three": three, "many": many, "site": site, "ha": ha}
     results = report.collect_results(benches, sizes, repeat, time.monotonic() - start)
-    is_complete = selection == [*map(str, DEFAULT_HOST_COUNTS), *KINDS, *LARGE_SETUPS] and not bench.failed
-    report.save_and_print_results(
-        results,
-        provisioners.BENCH / "results.json" if is_complete else provisioners.STATE / "results.json",
-        is_complete,
-    )
+    is_complete = {*selection} >= {*EVERYTHING} and not bench.failed
+    report.save_and_print_results(results, provisioners.STATE / "results.json", is_complete)
     for message in bench.failed.values():
         print(message, file=sys.stderr)
     # Print the comparison with the limits last, where it is easiest to see.
