@@ -8,7 +8,6 @@ import atexit
 import contextlib
 import functools
 import gc
-import importlib.machinery
 import io
 import multiprocessing
 import multiprocessing.forkserver
@@ -103,21 +102,6 @@ def _get_fork_server(project):
     return context
 
 
-def _cache_collection_bytecode():
-    """Use __pycache__ for collection code. Ansible compiles it in every worker, a tenth of the controller's time."""
-    from ansible.utils.collection_loader._collection_finder import _AnsibleCollectionPkgLoaderBase as Loader
-
-    compile_source = Loader.get_code
-
-    def get_code(loader, name):
-        path = loader.get_filename(name)
-        if path and os.path.isfile(path):
-            return importlib.machinery.SourceFileLoader(name, path).get_code(name)
-        return compile_source(loader, name)
-
-    Loader.get_code = get_code
-
-
 def _run_playbook_in_child(arguments, directory, environment, output):
     os.setsid()
     # A garbage collection in a forked process copies the inherited heap.
@@ -135,6 +119,5 @@ def _run_playbook_in_child(arguments, directory, environment, output):
         del sys.modules[name]
     from ansible.cli.playbook import PlaybookCLI
 
-    _cache_collection_bytecode()
     sys.argv = ["ansible-playbook", *arguments]
     PlaybookCLI.cli_executor(sys.argv)
