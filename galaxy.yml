@@ -39,6 +39,7 @@ build_ignore:
   - docs/generate.py
   - docs/generator
   - docs/pictures.py
+  - docs/site_hook.py
   - examples
   - execution-environment.yml
   - inventories

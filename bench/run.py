@@ -14,7 +14,8 @@ The tools alternate within each round, so background load affects all of them; t
 its own hosts, which are recreated before every first run. After each run, the servers' configuration is verified
 (not timed), and a tool that fails is excluded. `ping` is `ansible all -m ping -b` on Cistern's hosts.
 
-A complete run updates docs/concepts/performance.md. A run that includes tls updates docs/redis/tls.md.
+A complete run with that role updates docs/concepts/performance.md. A run that includes tls updates
+docs/redis/tls.md.
 """
 
 import os
@@ -238,7 +239,7 @@ def main():
     bench.restarted |= defaults.restarted
     benches = {"runs": bench, "defaults": defaults, "three": three, "many": many, "site": site, "ha": ha}
     results = report.collect_results(benches, sizes, repeat, time.monotonic() - start)
-    is_complete = {*selection} >= {*EVERYTHING} and not bench.failed
+    is_complete = {*selection} >= {*EVERYTHING} and report.PEER in results["contenders"] and not bench.failed
     report.save_and_print_results(results, provisioners.STATE / "results.json", is_complete)
     for message in bench.failed.values():
         print(message, file=sys.stderr)

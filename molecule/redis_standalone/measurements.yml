@@ -1,4 +1,4 @@
-# The hosts of tests/drill/warming.py and bench/cache_report.py: a primary and a replica on Redis 7.0, and one server on Redis 8.0.
+# The hosts of tests/drill/warming.py: a primary and a replica on Redis 7.0, and one server on Redis 8.0.
 all:
   vars:
     lab_network: cache

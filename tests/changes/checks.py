@@ -77,6 +77,9 @@ def check_refusal(step: Step, old: dict, new: dict, done: Run) -> Iterator[str]:
     if done.code == 0:
         yield "effect: the run accepted the change"
         return
+    for variable in {name for key, host in step.edits.items() if "/" in key for name in host}:
+        if variable not in done.failure:
+            yield f"effect: the refusal does not name {variable}: {done.failure}"
     for variable in (key for key in step.edits if "/" not in key):
         values = [] if "password" in variable else [old[variable], new[variable]]
         # A computed default is a template or a description.
@@ -104,7 +107,7 @@ def check_evidence(shows: Mapping[str, str], before: Snapshot, after: Snapshot, 
     for key, text in shows.items():
         if is_shown(text, before.facts) and not text.startswith(KEPT_DATA):
             yield f"table: {text!r} was true before the change of {key}, so it proves nothing"
-        elif not is_shown(text, after.facts | set(reports.splitlines())):
+        elif not is_shown(text, set(reports.splitlines()) if text.startswith("[") else after.facts):
             yield f"effect: {key} is not in force: expected {text!r}"
 
 

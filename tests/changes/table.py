@@ -36,9 +36,9 @@ class Step:
     """Edit the inventory and make a routine run, or run an operation and then edit the inventory.
 
     `edits` is {variable: value} and {"group/host": host variables}. `shows` has the evidence for each edit: a string
-    that no fact of probe.py contains before the step, and that a fact or a warning contains after it. The prefix `not `
-    reverses that, and `*` matches any text. `prepare` is a shell command for the machine of node1. `runs` is the number
-    of routine runs that the documentation prescribes. `arguments` are passed with -e.
+    that no fact of probe.py contains before the step, and that one contains after it. The prefix `not ` reverses that,
+    `*` matches any text, and `[CODE]` expects a warning instead. `prepare` is a shell command for the machine of node1.
+    `runs` is the number of routine runs that the documentation prescribes. `arguments` are passed with -e.
     """
 
     effect: Effect
@@ -184,7 +184,7 @@ def list_standalone_cases() -> list[Case]:
         at("app_env_owner", "nobody", shows=".env: nobody:"),
         at("app_env_group", "nogroup", shows=".env: *:nogroup 6"),
         at("cache_ttls", {"CACHE_TTL_PRICE": 60}, shows="CACHE_TTL_PRICE=60"),
-        at("firewall_allow", ["NET.1", "NET.98"], ["NET.1", "NET.99"], shows="{0[1]}"),
+        at("firewall_allow", ["NET.1", "NET.98"], ["NET.1", "NET.99"], shows="firewall rules: *{0[1]}"),
         at("firewall_source_addresses", ["NET.96"], shows="firewall rules: *{0[0]}"),
         at("monitoring_node_exporter_port", 9200, 9201, shows=":{}: open"),
         at("monitoring_redis_exporter_port", 9221, 9222, shows=":{}: open"),
@@ -254,7 +254,7 @@ def list_sentinel_cases() -> list[Case]:
         at("redis_proxy_drain_seconds", 7, shows="hard-stop-after {}"),
         at("redis_proxy_metrics_port", 8415, shows=":{}: open"),
         at("monitoring_scrape_sentinels", False, shows="not /sentinel.json: *:2640"),
-        on_sentinels("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="{}"),
+        on_sentinels("redis_sentinel_log_file", "/var/log/orders/sentinel.log", shows="sentinel.conf: logfile {}"),
         on_sentinels("redis_sentinel_notification_script", "INVENTORY/notify.sh", shows="notification-script orders"),
         on_sentinels("redis_sentinel_reconfig_script", "INVENTORY/notify.sh", shows="reconfig-script orders"),
         on_sentinels("redis_sentinel_bind", ["127.0.0.2", "{{ ansible_host }}"], shows="127.0.0.2:2640"),
@@ -304,8 +304,8 @@ def list_citus_cases() -> list[Case]:
         at("citus_group_config", {"lock_timeout": "33s"}, shows="setting lock_timeout 33s", effect=LIVE),
         at("citus_host_config", {"temp_buffers": "9MB"}, shows="setting temp_buffers 9MB", effect=LIVE),
         at("citus_patroni_config", {"maximum_lag_on_failover": 123456}, shows="maximum_lag_on_failover 123456"),
-        at("citus_client_networks", ["NET.21/32", "NET.98/32"], shows="NET.98"),
-        at("citus_hba", [{"user": "reader", "address": "NET.97/32"}], shows="NET.97"),
+        at("citus_client_networks", ["NET.21/32", "NET.98/32"], shows="/pg_hba.conf: *NET.98"),
+        at("citus_hba", [{"user": "reader", "address": "NET.97/32"}], shows="/pg_hba.conf: *NET.97"),
         Case("citus_users", CITUS, alone=False, steps=[
             assign(LIVE, {"citus_users": ([CITUS_BILLING, AUDIT], "role audit login=true")}),
             assign(LIVE, {"citus_users": ([CITUS_BILLING, removed_user], "not role audit login=true")}),
@@ -370,6 +370,7 @@ CASES = [*list_standalone_cases(), *list_sentinel_cases(), *list_cluster_cases()
 # These files change them on running servers, or set them for a run against such servers.
 TESTED_ELSEWHERE = {
     "molecule/citus/joined.yml": ("citus_auto_rebalance",),
+    "molecule/redis_packages/joined.yml": ("redis_sentinel_deployments",),
     "molecule/redis_recovery/replacing.yml": ("redis_cluster_replaces",),
     "tests/integration/instance/test_conversion.py": ("redis_initial_primary",),
     "tests/integration/instance/test_instance_modules.py": ("redis_packaged_modules",),
@@ -377,6 +378,7 @@ TESTED_ELSEWHERE = {
     "tests/scenarios/citus/test_topology.py": ("citus_restart_policy",),
     "tests/scenarios/redis_cluster/test_firewall.py": ("firewall_on_blocked_clients",),
     "tests/scenarios/redis_packages/test_5_repository.py": ("redis_package_source", "redis_apt_repository"),
+    "tests/scenarios/redis_standalone/test_replicas.py": ("health_strict",),
     "tests/scenarios/redis_standalone/test_settings.py": ("redis_restart_policy",),
     "tests/scenarios/security/test_access.py": ("redis_tls_clients",),
     "tests/scenarios/security/test_certificates.py": ("redis_ca_dir",),
@@ -401,11 +403,11 @@ UNTESTED = {
         "monitoring_external_addresses", "monitoring_external_dir", "citus_etcd_endpoints",
     ),
     "needs a machine with too little memory": ("redis_insufficient_memory_action", "redis_memory_headroom_percent"),
-    "needs a second deployment that other machines can reach": ("app_env_deployment", "redis_sentinel_deployments"),
+    "needs a second deployment that other machines can reach": ("app_env_deployment",),
     "needs replicas without Sentinel": ("app_env_primary",),
     "has no effect once the libraries are installed": ("app_env_doctor_libraries",),
     "has no effect in a container": ("redis_oom_score_adjust",),
     "changes only how long a run waits or what it reports": (
-        "health_strict", "doctor_thresholds", "doctor_timeout", "reboot_timeout", "citus_shard_move_timeout",
+        "doctor_thresholds", "doctor_timeout", "reboot_timeout", "citus_shard_move_timeout",
     ),
 }  # fmt: skip

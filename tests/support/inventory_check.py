@@ -27,13 +27,15 @@ from example_passwords import VAULT_PASSWORD
 
 ROOT = Path(__file__).resolve().parents[2]
 VAULT_SECRETS = [("default", VaultSecret(VAULT_PASSWORD.encode()))]
+SUITES = ("", "bullseye", "bookworm", "trixie", "jammy", "noble")
 LAB_ADDRESS = re.compile(r"\b10\.213\.\d+\.\d+")
 
 
 def find_validation_errors(loader: DataLoader, inventory: InventoryManager, manager: VariableManager) -> Iterator[str]:
     """Call the plugins of playbooks/validate.yml, on the first host of its play."""
     pattern = loader.load_from_file(str(ROOT / "playbooks/validate.yml"))[-1]["hosts"]
-    if not any(re.match(pattern.removeprefix("~"), group) for group in inventory.groups):
+    if not any(group.get_hosts() for name, group in inventory.groups.items() if name in ("redis", "citus")):
+        yield "[INVENTORY_GROUP_MISSING] no host is in the group redis or citus"
         return
     hosts = inventory.get_hosts(pattern)
     play = Play.load({"hosts": pattern}, manager, loader)
@@ -65,12 +67,14 @@ def find_validation_errors(loader: DataLoader, inventory: InventoryManager, mana
         yield from lookup.run(["validation.env_errors"], variables)[0]
 
 
-def find_address_errors(hostvars: HostVars) -> Iterator[str]:
+def find_lab_errors(hostvars: HostVars) -> Iterator[str]:
     """Each lab address must be in `lab_subnet`, and a host may bind and announce only its own."""
     for name in hostvars:
         variables = hostvars.raw_get(name)
         if "lab_subnet" not in variables:
             continue
+        if variables.get("lab_suite", "") not in SUITES:
+            yield f"lab_suite of {name} is {variables['lab_suite']}, which is an unknown release"
         subnet = ipaddress.ip_network(variables["lab_subnet"])
         own = variables.get("ansible_host")
         if not own or ipaddress.ip_address(own) not in subnet:
@@ -88,7 +92,7 @@ def list_errors(sources: list[str]) -> list[str]:
         inventory = InventoryManager(loader, sources)
         manager = VariableManager(loader, inventory)
         hostvars = HostVars(inventory, manager, loader)
-        return [*find_address_errors(hostvars), *find_validation_errors(loader, inventory, manager)]
+        return [*find_lab_errors(hostvars), *find_validation_errors(loader, inventory, manager)]
     except AnsibleError as error:
         return [str(error)]
 

@@ -19,6 +19,9 @@ ROOT = Path(__file__).resolve().parents[2]
 # Parts of inventories, test cases, and the files that a benchmark leaves behind.
 SKIPPED = re.compile(r"(^|/)\.|/node_modules|^(tests/changes/stacks|tests/unit/cases|bench/inventory|collections)\b")
 EXAMPLES = {f"inventories/{name}/hosts.yml" for name in ("dev", "staging", "production")}
+# These only start machines. Their tests write the inventories for Cistern, or do not run it.
+WITHOUT_SERVERS = [f"molecule/{name}/inventory.yml" for name in ("project", "quickstart", "setup")]
+WITHOUT_SERVERS += ["tests/conformance/inventory/hosts.yml"]
 # Files that a lab run creates in lab/.state, and that inventories read.
 STATE_FILES = {
     "id_ed25519": "-----BEGIN OPENSSH PRIVATE KEY-----",
@@ -133,5 +136,7 @@ def test_inventories_are_valid(tmp_path):
     errors = json.loads(output)
     for name in MISTAKES:
         assert any(name in error for error in errors.pop(f"{name}.yml"))
+    for name in WITHOUT_SERVERS:
+        assert "[INVENTORY_GROUP_MISSING]" in errors[name].pop()
     lines = [f"{name}: {error}" for name, own in errors.items() for error in own]
     assert not lines, "\n".join(lines)

@@ -20,8 +20,7 @@ from .. import node
 from ..policy import Policy
 from .key_stats import DatabaseStats, ScannedKey, Tally
 
-# Keys per page. A client waits for at most one page, about 50 us. Mean client latency rises by 2% with 8 keys and by 5%
-# with 16.
+# Keys per page. A client waits for at most one page, so larger pages raise its latency.
 PAGE = 8
 # Maximum fraction of the server's time that the scan uses, regardless of the requested rate.
 SHARE = 0.15
