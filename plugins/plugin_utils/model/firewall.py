@@ -12,7 +12,7 @@ from ...module_utils.host.facts import FIREWALL
 from ...module_utils.host.findings import format_all
 from ...module_utils.host.quoting import escape_unprintable
 from ...module_utils.units.drift import Drift
-from ...module_utils.units.spec import Check, Unit, UnitsSpec
+from ...module_utils.units.spec import Check, Removal, Unit, UnitsSpec
 from ..common.hostvars import HostVariables
 from ..common.results import Register
 from ..firewall.spec import CITUS, MONITORING, SENTINEL, FirewallCheck, format_redis_section, read_settings
@@ -23,6 +23,8 @@ from .base import Model, build_file_spec
 PROGRAM = "/usr/local/lib/cistern/firewall.py"
 RULES = "/etc/cistern/firewall.nft"
 CONFIRMED_RULES = "/var/lib/cistern/firewall.nft"
+UNIT = "cistern-firewall.service"
+REMOVAL = Removal([UNIT], [PROGRAM, RULES, CONFIRMED_RULES, FIREWALL])
 # Any of these registers may contain the facts of the machine.
 OBSERVATIONS = (Register.FIREWALL_OBSERVED, Register.OBSERVED, Register.REDIS_OBSERVED, Register.CITUS_OBSERVED)
 
@@ -103,7 +105,7 @@ class Firewall(Model):
         """
         # Never restart the unit: all ports would be open between its stop and its start.
         unit = Unit(
-            "cistern-firewall.service",
+            UNIT,
             reloads=[RULES, PROGRAM, FIREWALL],
             check_command=["python3", PROGRAM, "intact"],
             absent=not self.ports,

@@ -23,6 +23,7 @@ from ..common.results import Register
 from ..monitoring import services
 from ..monitoring.services import MonitoringCheck, PrometheusCheck
 from ..monitoring.spec import THRESHOLDS, Settings, normalize_network, read_settings
+from . import firewall
 from .base import (
     Model,
     build_file_spec,
@@ -279,7 +280,16 @@ class Monitoring(Model):
         """Return the units and files to remove for each monitoring component, or [] if this host is not a target."""
         target = self["cistern_target"]
         is_target = target == self.host or (target == "all" and self.is_owner)
-        return [*map(describe_removal, REMOVALS)] if is_target else []
+        if not is_target:
+            return []
+        return [*map(describe_removal, [*REMOVALS, firewall.REMOVAL] if self._would_orphan_firewall() else REMOVALS)]
+
+    def _would_orphan_firewall(self) -> bool:
+        """Whether this inventory manages the machine's firewall, and would no longer do so without monitoring."""
+        locate = self.inventory.get_ssh_address_and_port
+        servers = (name for key in ("redis", "redis_sentinel", "citus", "citus_etcd") for name in self.groups[key])
+        is_managed = self.variables.get_optional_boolean("cistern_firewall") is not None
+        return is_managed and locate(self.host) not in map(locate, servers)
 
     def _describe_exporter(
         self, unit: str, endpoint: str, other_files: Sequence[str] = (), other_addresses: Sequence[str] = ()

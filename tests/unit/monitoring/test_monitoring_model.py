@@ -78,6 +78,23 @@ def test_only_one_inventory_host_removes_monitoring_from_a_shared_machine(target
     assert [host for host in ("a", "b", "app") if SPECS["removals"](resolve_host(host, cistern_target=target))] == hosts
 
 
+@pytest.mark.parametrize(
+    ("firewall", "group", "address", "is_removed"),
+    [
+        (True, "redis", "10.0.0.2", True),
+        (False, "redis", "10.0.0.2", True),
+        (None, "redis", "10.0.0.2", False),
+        *((True, group, "10.0.0.1", False) for group in ("redis", "redis_sentinel", "citus", "citus_etcd")),
+    ],
+)
+def test_removal_includes_the_firewall_only_on_a_machine_without_servers(firewall, group, address, is_removed):
+    hosts = {"a": {"ansible_host": "10.0.0.1", "cistern_firewall": firewall}, "b": {"ansible_host": address}}
+    registers = {"a": {"__monitoring_check": CHECK}}
+    variables = resolve_host_variables("monitoring", "a", hosts, {group: ["b"]}, registers, cistern_target="all")
+    units = [unit for spec in SPECS["removals"](variables) for unit in spec.removals[0].units]
+    assert ("cistern-firewall.service" in units) == is_removed
+
+
 def test_monitoring_error_counts_and_lists_the_resource_conflicts():
     assert SPECS["conflicts"](resolve_host("a")) == ""
     summary, *lines = SPECS["conflicts"](
