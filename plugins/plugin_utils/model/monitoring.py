@@ -280,9 +280,12 @@ class Monitoring(Model):
         """Return the units and files to remove for each monitoring component, or [] if this host is not a target."""
         target = self["cistern_target"]
         is_target = target == self.host or (target == "all" and self.is_owner)
-        if not is_target:
-            return []
-        return [*map(describe_removal, [*REMOVALS, firewall.REMOVAL] if self._would_orphan_firewall() else REMOVALS)]
+        return [*map(describe_removal, REMOVALS)] if is_target else []
+
+    def describe_firewall_removal(self) -> list[UnitsSpec]:
+        """Return the removal of the firewall if this host is a target that runs only monitoring, or else []."""
+        is_needed = self.build_uninstall_options() and self._would_orphan_firewall()
+        return [describe_removal(firewall.REMOVAL)] if is_needed else []
 
     def _would_orphan_firewall(self) -> bool:
         """Whether this inventory manages the machine's firewall, and would no longer do so without monitoring."""
@@ -408,5 +411,6 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "units": lambda variables: Monitoring(variables).describe_systemd_units(),
     "conflicts": lambda variables: Monitoring(variables).format_resource_conflicts(),
     "removals": lambda variables: Monitoring(variables).build_uninstall_options(),
+    "firewall_removal": lambda variables: Monitoring(variables).describe_firewall_removal(),
     "observation": _build_host_inspection_options,
 }

@@ -28,3 +28,13 @@
     loop_var: __monitoring_removal
     label: "{{ __monitoring_removal.removals[0].units | join(', ') }}"
   tags: [monitoring]
+
+# A separate task, so that the rules remain if a service could not be stopped.
+- name: Remove the firewall from a machine without Redis, Citus and etcd
+  cistern.core.systemd_units:
+    service: "{{ __monitoring_removal }}"
+  loop: "{{ lookup('cistern.core.spec', 'monitoring.firewall_removal') }}"
+  loop_control:
+    loop_var: __monitoring_removal
+    label: "{{ __monitoring_removal.removals[0].units | join(', ') }}"
+  tags: [monitoring]

@@ -91,8 +91,9 @@ def test_removal_includes_the_firewall_only_on_a_machine_without_servers(firewal
     hosts = {"a": {"ansible_host": "10.0.0.1", "cistern_firewall": firewall}, "b": {"ansible_host": address}}
     registers = {"a": {"__monitoring_check": CHECK}}
     variables = resolve_host_variables("monitoring", "a", hosts, {group: ["b"]}, registers, cistern_target="all")
-    units = [unit for spec in SPECS["removals"](variables) for unit in spec.removals[0].units]
-    assert ("cistern-firewall.service" in units) == is_removed
+    assert bool(SPECS["firewall_removal"](variables)) == is_removed
+    # Ansible continues a loop after a failed item, which would expose a service that could not be stopped.
+    assert all("cistern-firewall.service" not in spec.removals[0].units for spec in SPECS["removals"](variables))
 
 
 def test_monitoring_error_counts_and_lists_the_resource_conflicts():
