@@ -26,6 +26,9 @@ class LibraryFinder:
         return importlib.util.spec_from_file_location(fullname, file) if os.path.isfile(file) else None
 
 
-sys.meta_path.insert(0, LibraryFinder())
+# Finders that precede Ansible's, such as the one with which ansible-test restricts imports, keep their priority.
+_FINDERS = [type(finder).__name__ for finder in sys.meta_path]
+if "_AnsibleCollectionFinder" in _FINDERS:
+    sys.meta_path.insert(_FINDERS.index("_AnsibleCollectionFinder"), LibraryFinder())
 # Importing the libraries and packing a module create many objects and little garbage.
 gc.set_threshold(100_000)

@@ -406,7 +406,7 @@ def _apply_rule(word: str, state: Permissions) -> Permissions:
 
 def _list_missing_full_rules(words: Sequence[str]) -> list[str]:
     """Return those of FULL_RULES that a user's rules do not grant without an exception. Selectors do not count."""
-    own = " ".join(words).split(" (")[0].lower().split()
+    own = " ".join(words).partition(" (")[0].lower().split()
     state = parse_rules(own, channels=False)
     keys = [word for word in own if word in ("~*", "%rw~*", "allkeys", "resetkeys", "reset")]
     granted = {
