@@ -76,6 +76,8 @@ releases:
           An existing URL moves to another database only if the inventory or a confirmation
           says so.
         - An error that names ``become`` if a role lacks root privileges.
+        - A bytecode cache in the collection's directory on the controller, which shortens
+          later runs. The modules leave no bytecode on the hosts.
       summary: 'The first release of ``cistern.core``. Variables, playbook names,
         metrics, and the health, doctor and confirmation codes are stable:
         an incompatible change needs a new major version. Other codes, modules and
