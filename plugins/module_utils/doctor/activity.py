@@ -8,6 +8,9 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+# A shorter pause within a transaction is normal.
+IDLE_SECONDS = 1
+
 
 @dataclass(frozen=True)
 class Transaction:
@@ -120,6 +123,18 @@ class Activity:
     archive: Archive = Archive()
     # The age of the oldest unfrozen transaction ID or multixact ID.
     xid_age: int = 0
+
+    def may_hide_lock_queue(self) -> bool:
+        """Whether a primary has idle or prepared transactions, and no session waits for any of them at this instant."""
+        idle = {
+            each.pid
+            for each in self.transactions
+            if each.state == "idle in transaction" and each.state_seconds >= IDLE_SECONDS
+        }
+        prepared = [each for each in self.prepared if each.seconds >= IDLE_SECONDS]
+        blockers = {pid for each in self.transactions for pid in each.blockers}
+        has_queue = idle & blockers or any(each.waiters for each in prepared)
+        return bool(idle or prepared) and not has_queue and not self.is_standby
 
 
 def _age(column: str) -> str:

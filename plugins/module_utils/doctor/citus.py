@@ -23,7 +23,7 @@ from ..citus.spec import Connection, map_endpoints_to_hosts
 from ..citus.state import Metadata
 from ..etcd import api, health, observe
 from ..etcd.spec import UNIT
-from ..host import fs, logs, packages, records, sandbox, systemd
+from ..host import fs, logs, packages, records, sandbox, systemd, wait
 from ..host.findings import Finding
 from . import activity, service
 from .activity import Activity, SequenceUsage
@@ -32,6 +32,8 @@ from .spec import CitusServer, EtcdServer, Patroni, Repository
 # A server or worker that hangs is reported, not waited for.
 TIMEOUTS = f"statement_timeout={logs.SECONDS}s -c lock_timeout=500ms -c citus.node_connection_timeout=2000"
 REPOSITORY_TIMEOUT_SECONDS = 15
+# How long to watch for a session that waits for an idle transaction.
+LOCK_WATCH_SECONDS = 5
 # Limits the size of the result.
 MAX_RESTORE_POINTS = 24
 
@@ -112,8 +114,7 @@ def collect_node_state(
     # After a failed query, another would only add its timeout.
     users = run_json_query(server, CREATED_USERS) if metadata else None
     is_primary = metadata and (not member or member.role == "primary")
-    found, error = _run_psql(server, activity.QUERY)
-    current = records.load(Activity, found) if found else None
+    current, error = _sample_activity(server)
     is_coordinator = is_primary and metadata and metadata.group == 0
     sequences = run_json_query(server, activity.SEQUENCES_QUERY) if is_coordinator else None
     return CitusState(
@@ -184,6 +185,22 @@ def _read_metadata(server: CitusServer, data: DataDirectory) -> Metadata | None:
 def run_json_query(server: CitusServer, statement: str) -> object:
     """Run an SQL query with psql and return its JSON result, or None after an error or timeout."""
     return _run_psql(server, statement)[0]
+
+
+def _sample_activity(server: CitusServer) -> tuple[Activity | None, str]:
+    """Return (the activity or None, the first line of the error).
+
+    A client with a timeout is in a lock queue only part of the time, so a single sample can miss it.
+    """
+    current, error = None, ""
+    for _elapsed in wait.poll(LOCK_WATCH_SECONDS):
+        found, error = _run_psql(server, activity.QUERY)
+        if not found:
+            return current, "" if current else error
+        current = records.load(Activity, found)
+        if not current.may_hide_lock_queue():
+            break
+    return current, error
 
 
 def _run_psql(server: CitusServer, statement: str) -> tuple[object, str]:

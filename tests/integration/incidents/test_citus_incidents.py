@@ -7,6 +7,8 @@ import subprocess
 
 import psycopg2
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.doctor import activity
+from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
 from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings import writes
 from citus_load import Load
 from citus_site import POOL_SIZE, run_site
@@ -92,7 +94,13 @@ def forget_prepared_transaction(site, name="xa''1"):
     # Citus does not let a client prepare a transaction on a distributed table.
     lock = LOCK_ROW.replace("conversations", f"conversations_{shard}")
     owner.sql(f"BEGIN; SET LOCAL citus.enable_manual_changes_to_shards = on; {lock}; PREPARE TRANSACTION '{name}'")
+    site.undo.callback(roll_back_if_prepared, owner, name)
     return owner
+
+
+def roll_back_if_prepared(node, name):
+    with contextlib.suppress(psycopg2.errors.UndefinedObject):
+        node.sql(f"ROLLBACK PREPARED '{name}'")
 
 
 def discard_prepared_transaction(site, server, finding):
@@ -195,6 +203,26 @@ def test_doctor_reports_a_locked_table_without_waiting_for_it(site):
         site.open_session("BEGIN; LOCK users, conversations, messages, unread_counters, conversation_members", "tool")
         found = site.diagnose(limits={"blocked_seconds": 0})
     assert found.critical == {("CITUS_LOCK_QUEUE", "coordinator")}, found.output
+
+
+@pytest.mark.parametrize("fault", [lock_row_from_another_node, forget_prepared_transaction])
+def test_doctor_reports_a_lock_although_its_client_is_between_two_attempts(site, fault, monkeypatch):
+    owner, run_psql = find_owner_of_row(site), probe._run_psql
+    waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted"
+
+    def retry_after_the_sample(server, statement):
+        result = run_psql(server, statement)
+        if statement == activity.QUERY and server.data_dir == str(owner.data_dir) and not owner.value(waiting):
+            site.undo.callback(subprocess.Popen([owner.bin_dir / "psql", "-Xq", site.url, "-c", LOCK_ROW]).kill)
+            wait_for(lambda: owner.value(waiting), 60)
+        return result
+
+    monkeypatch.setattr(probe, "_run_psql", retry_after_the_sample)
+    with contextlib.ExitStack() as site.undo:
+        server = fault(site)
+        owner.sql("SELECT pg_sleep(1)")  # Younger transactions are not reported.
+        found = site.diagnose()
+    assert found.critical == {("CITUS_LOCK_QUEUE", server.name)}, found.output
 
 
 def test_doctor_reports_an_exhausted_integer_column(site):
