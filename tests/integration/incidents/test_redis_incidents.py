@@ -171,11 +171,18 @@ def fill_disks(select, fails_snapshot=True):
 
 
 def free_space(site, _server, _finding):
-    """Each replica with a full disk has its own finding and fix."""
     site.disks.close()
-    for each in site.diagnose().document["findings"]:
-        if each["id"] == "REDIS_PERSISTENCE_FAILED":
-            site.run_fix(each["fix"], each["host"])
+
+
+def repair_all_disks(site, _server, finding):
+    """Apply the fixes in the report's order. Sentinel can promote a replica that recovers before the primary."""
+    site.disks.close()
+    site.run_fix(finding["fix"], finding["host"])
+    wait_for(lambda: site.deployment.read_monitor_values("flags") == {"master"}, WAIT_SECONDS)
+    found = site.diagnose()
+    for replica in site.replicas:
+        if replica.call("INFO", "persistence")["rdb_last_bgsave_status"] == "err":
+            site.run_fix(found.get_fix("REDIS_PERSISTENCE_FAILED", replica.name), replica.name)
 
 
 def change_password(site):
@@ -335,7 +342,7 @@ INCIDENTS = {
         ),
         "full disks everywhere": Incident(
             fill_disks(lambda site: [site.primary, *site.replicas]), "REDIS_DISK_ERROR", "MISCONF",
-            "RedisSnapshotFailed", decide=free_space,
+            "RedisSnapshotFailed", decide=repair_all_disks,
         ),
     },
     "sentinel-tls": {
@@ -375,7 +382,11 @@ class Sites(contextlib.ExitStack):
             self.name = None
             self.site = RedisSite(self.enter_context(LocalNetwork()), **SITES[name])
         self.name = None
-        yield self.site
+        try:
+            yield self.site
+        except AssertionError:
+            print(self.site.diagnose().output)
+            raise
         self.name = name
 
 
