@@ -48,7 +48,8 @@ def build_job(families, **more):
 
 
 def pack(row, existing="keep", chance=lambda: 0.5, **more):
-    return values.Packer(family(warm={"existing": existing}, **more), "sha", chance).encode_row_as_write_command(row)[0]
+    packer = values.Packer(family(warm={"existing": existing}, **more), "sha", chance)
+    return packer.encode_row_as_write_command(packer.build_key_for_row(row), row)[0]
 
 
 # -- Rows and commands
@@ -128,7 +129,7 @@ def test_jitter_does_not_let_a_scheduled_key_expire_before_its_renewal(every, sh
 def test_estimated_redis_memory_for_a_row_is_larger_than_the_command_that_writes_it():
     for kind, value in (("string", "x" * 1000), ("hash", {str(n): "x" * 10 for n in range(100)})):
         command, cost = values.Packer(family(type=kind), script="sha").encode_row_as_write_command(
-            {"user_id": 7, "value": value}
+            b"user_profile:7", {"value": value}
         )
         assert cost > len(command)
 
@@ -173,6 +174,13 @@ def test_warming_checkpoint_is_ignored_after_a_source_change_or_redis_restart_or
     now[0] = 1400
     checkpoints.save_resume_position("message", "a", (7, 90))
     assert json.loads((tmp_path / "checkpoint.json").read_text())["message"]["began"] == 1301
+
+
+def test_data_file_may_have_a_byte_order_mark_and_windows_line_ends(tmp_path):
+    path = tmp_path / "rows.jsonl"
+    path.write_bytes('{"a": "ä"}\r\n'.encode("utf-8-sig") + '{"a": "ä"}\r\n'.encode("latin-1") + b'{"a": 1}')
+    rows = [row for row, _position in sources.File(path).iter_rows()]
+    assert rows == [{"a": "ä"}, Message("CACHE_ROW_INVALID_JSON"), {"a": 1}]
 
 
 def test_cache_warming_from_a_file_resumes_after_the_last_processed_row(tmp_path):

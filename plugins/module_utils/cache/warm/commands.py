@@ -73,9 +73,9 @@ class Packer:
         """Return a TTL in milliseconds, with random jitter."""
         return self._max_ttl_ms - int(self._chance() * self._jitter_ms) if self._jitter_ms else self._max_ttl_ms
 
-    def encode_row_as_write_command(self, row: Row) -> tuple[bytes, int]:
+    def encode_row_as_write_command(self, key: bytes, row: Row) -> tuple[bytes, int]:
         """Encode a source row as a Redis write command. Return (command, estimated server memory in bytes)."""
-        key, value = self.build_key_for_row(row), _get_value(row)
+        value = _get_value(row)
         if self.type == "string":
             text = (value if isinstance(value, str) else _encode_json(value)).encode()
             lives = b"%d" % self.compute_jittered_ttl_ms()
@@ -90,9 +90,9 @@ class Packer:
         )
         return command, KEY_COSTS + 2 * len(command) + ELEMENT_COSTS * len(words)
 
-    def encode_row_as_renewal(self, row: Row, recorded: Mapping[str, int]) -> tuple[bytes, int]:
+    def encode_row_as_renewal(self, key: bytes, row: Row, recorded: Mapping[str, int]) -> tuple[bytes, int]:
         """Like encode_row_as_write_command(), for renewal.SCRIPT. `recorded` has the digests of the existing keys."""
-        key, value = self.build_key_for_row(row), _get_value(row)
+        value = _get_value(row)
         words = [_convert_to_string(value)] if self.type == "string" else _encode_collection_elements(self.type, value)
         digest, ttl = recorded.get(key.decode(), ""), self.compute_jittered_ttl_ms()
         command = pack_command("EVALSHA", self._script, 1, key, self._mode, self.type, ttl, digest, *words)

@@ -6,6 +6,7 @@ source does.
 
 from __future__ import annotations
 
+import codecs
 import contextlib
 import hashlib
 import json
@@ -30,6 +31,8 @@ Position = tuple[int, ...]
 Rows = Generator[tuple["Row | Finding", Position], None, None]
 
 ROWS_AT_ONCE = 2000
+# json.loads() would detect the encoding of each line anew.
+_JSON = json.JSONDecoder()
 # psycopg2's parameter syntax, in which %% is a literal percent sign.
 PARAMETER = re.compile(r"%(?:%|\((\w+)\)s|.?)", re.DOTALL)
 
@@ -100,7 +103,7 @@ class File:
 
 def _parse_row(line: bytes) -> Row | Finding:
     try:
-        row = json.loads(line)
+        row = _JSON.decode(line.removeprefix(codecs.BOM_UTF8).decode())
     except ValueError as error:
         return Finding("CACHE_ROW_INVALID_JSON", f"this line of the data file is not valid JSON: {error}")
     return row if isinstance(row, dict) else Finding("CACHE_ROW_NOT_OBJECT", "this line is not a JSON object")

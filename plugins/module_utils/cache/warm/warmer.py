@@ -141,10 +141,11 @@ class FamilyWarmer:
             try:
                 if isinstance(row, Finding):
                     raise InvalidRow(row)
-                if slots.divided and row.get("value") is not None and not slots.owns_key(packer.build_key_for_row(row)):
+                key = packer.build_key_for_row(row)
+                if slots.divided and row.get("value") is not None and not slots.owns_key(key):
                     report.others += 1
                     continue
-                command, cost = pack(row)
+                command, cost = pack(key, row)
             except EmptyRow:
                 report.empty += 1
                 continue
@@ -153,10 +154,9 @@ class FamilyWarmer:
                     Finding.from_error("CACHE_ROW_INVALID_ENCODING", error).about(f"row {position[0]}")
                 )
                 continue
-            key = packer.build_key_for_row(row).decode()
+            self._keys.append(key.decode())
             if len(first) < CHECKPOINT_KEYS:
-                first.append(key)
-            self._keys.append(key)
+                first.append(key.decode())
             self._batch.append(command)
             self._cost += cost
             self._bytes += len(command)
@@ -165,7 +165,7 @@ class FamilyWarmer:
         self._send_batch(position)
         self._read_replies()
 
-    def _prepare_commands(self) -> tuple[Packer, Callable[[Row], tuple[bytes, int]]]:
+    def _prepare_commands(self) -> tuple[Packer, Callable[[bytes, Row], tuple[bytes, int]]]:
         """Load the Lua script, if one is needed. Return the packer and its method that encodes a row."""
         family, digests = self._family, self._digests
         script = renewal.SCRIPT if digests else "" if family.type == "string" else SCRIPT
