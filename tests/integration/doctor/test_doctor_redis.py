@@ -1,14 +1,21 @@
 """Doctor findings for faults in a real Sentinel deployment. Each test undoes its fault."""
 
+import dataclasses
 from urllib.parse import quote
 
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.plugin_utils.doctor.variables import load_limits
 from local_deployment import Deployment
-from local_doctor import diagnose_deployment
+from local_doctor import LIMITS, diagnose_deployment
 from waiting import wait_for
 
 WRONG_PASSWORD = "an-incorrect-password"
+BLOCK_FOR_200_MS = """
+local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
+local start = now()
+while now() - start < 200 do end
+"""
 
 
 @pytest.fixture(scope="module")
@@ -98,6 +105,15 @@ def test_doctor_reports_open_and_inconsistent_acl_users_and_denied_requests(depl
     assert {("ACL_USER_NOPASS", replica.name), ("ACL_USER_INCONSISTENT", replica.name)} <= found.of("warning")
     assert {host for name, host in found.of("note") if name == "ACL_REQUESTS_DENIED"} == {replica.name}
     assert "flushall by intruder" in found.output and "key by intruder" in found.output
+
+
+def test_doctor_reports_a_latency_spike_with_the_default_settings(deployment, monkeypatch):
+    limits = dataclasses.replace(LIMITS, latency_event_ms=load_limits({}).latency_event_ms)
+    monkeypatch.setattr("local_doctor.LIMITS", limits)
+    replica = deployment.instances[1]
+    replica.call("EVAL", BLOCK_FOR_200_MS, 0)
+    found = diagnose_deployment(deployment)
+    assert "latency doctor" in found.get_fix("LATENCY_EVENTS", replica.name)
 
 
 def test_doctor_finds_the_role_of_a_server_for_a_restricted_user_without_causing_denials(deployment, tmp_path):

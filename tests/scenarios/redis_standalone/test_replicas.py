@@ -3,10 +3,8 @@
 import time
 from types import SimpleNamespace
 
-import doctor_run
 import instances
 import pytest
-import redis
 from keys import KEYS, build_expected_counts, count_keys, describe_data_size, write_test_keys
 from leaks import LEAK_SOURCES, count_occurrences, has_secret
 from messages import Message
@@ -16,26 +14,10 @@ JOINED = str(instances.ROOT / "molecule/redis_standalone/joined.yml")
 LIMIT = ["--limit", "feed"]
 WITH_NEW_REPLICA = [*LIMIT, "--inventory", JOINED]
 OLD_PASSWORD, NEW_PASSWORD = "throw-away of the $cart", "another throw-away of the $cart"
-BLOCK_FOR_200_MS = """
-local function now() local t = redis.call('TIME') return t[1] * 1000 + t[2] / 1000 end
-local start = now()
-while now() - start < 200 do end
-"""
 
 
 def is_linked(replica):
     return replica.redis().info("replication")["master_link_status"] == "up"
-
-
-def test_doctor_reports_denied_commands_and_latency_events(feed, playbook, inventory, tmp_path):
-    _primary, instance = feed
-    with pytest.raises(redis.exceptions.NoPermissionError):
-        instance.redis(username="cart", password=OLD_PASSWORD).flushall()
-    instance.redis().eval(BLOCK_FOR_200_MS, 0)
-    report = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json", LIMIT, doctor_thresholds={})
-    found = {each["id"]: each for each in report.document["findings"] if each["host"] == instance.name}
-    assert Message("ACL_REQUESTS_DENIED", "cart", "flushall") == f"[ACL_REQUESTS_DENIED] {found['ACL_REQUESTS_DENIED']}"
-    assert "LATENCY_EVENTS" in found and "ACL_USER_INCONSISTENT" not in report.output
 
 
 def test_wrong_masteruser_fails_the_playbook_and_a_broken_link_fails_a_strict_run(feed, playbook):
