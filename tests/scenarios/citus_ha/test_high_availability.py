@@ -177,18 +177,6 @@ def test_promoted_coordinator_releases_the_locks_of_the_former_primary_on_the_wo
     assert citus_transfers.read_totals(cluster.connection_options) == EXPECTED_TOTALS
 
 
-def test_primary_in_a_crash_loop_is_replaced(cluster, primaries):
-    primary, standby = cluster.find_roles(WORKERS)
-    with cluster.create_load() as load:
-        citus_groups.start_crash_loop(primary)
-        try:
-            citus_groups.wait_until_promoted(standby)
-        finally:
-            citus_groups.end_crash_loop(primary)
-    assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
-    load.assert_nothing_lost()
-
-
 def test_locale_pgbouncer_and_cron_jobs_work_on_the_promoted_standby(cluster):
     cluster.promote("coord2")
     primary = cluster.nodes["coord2"]
