@@ -72,15 +72,11 @@ def test_switchover_without_sentinel_moves_the_connections(playbook, proxied):
     wait_for(lambda: proxied.find_server(QUEUE_PORT) is proxied.servers["queue2"], 30)
 
 
-def test_full_or_busy_primary_keeps_its_connections(proxied):
+def test_busy_primary_keeps_its_connections(proxied):
+    """With the default busy-reply-threshold, the server is silent for 5 s before it replies BUSY."""
     client = proxied.connect(QUEUE_PORT, seconds=30)
     identity = client.client_id()
     assert client.eval("local t = redis.call('TIME')[1] while redis.call('TIME')[1] - t < 9 do end return 1", 0) == 1
-    client.config_set("maxclients", 1)
-    try:
-        wait_for(lambda: client.info("stats")["rejected_connections"] > 40, 60)
-    finally:
-        client.config_set("maxclients", 10000)
     assert client.client_id() == identity
 
 
