@@ -183,6 +183,12 @@ def test_data_file_may_have_a_byte_order_mark_and_windows_line_ends(tmp_path):
     assert rows == [{"a": "ä"}, Message("CACHE_ROW_INVALID_JSON"), {"a": 1}]
 
 
+def test_line_of_a_data_file_must_contain_only_one_row(tmp_path):
+    path = tmp_path / "rows.jsonl"
+    path.write_text('{"a": 1} {"a": 2}\n\t{"a": 3} \n')
+    assert [row for row, _position in sources.File(path).iter_rows()] == [Message("CACHE_ROW_INVALID_JSON"), {"a": 3}]
+
+
 def test_cache_warming_from_a_file_resumes_after_the_last_processed_row(tmp_path):
     path = tmp_path / "rows.jsonl"
     path.write_text('{"a": 1}\n\nno json\n[1]\n{"a": "ä"}\n', encoding="utf-8")

@@ -31,7 +31,7 @@ Position = tuple[int, ...]
 Rows = Generator[tuple["Row | Finding", Position], None, None]
 
 ROWS_AT_ONCE = 2000
-# json.loads() would detect the encoding of each line anew.
+# json.loads() takes twice as long for a short line, because it detects the encoding and searches for white space.
 _JSON = json.JSONDecoder()
 # psycopg2's parameter syntax, in which %% is a literal percent sign.
 PARAMETER = re.compile(r"%(?:%|\((\w+)\)s|.?)", re.DOTALL)
@@ -103,7 +103,10 @@ class File:
 
 def _parse_row(line: bytes) -> Row | Finding:
     try:
-        row = _JSON.decode(line.removeprefix(codecs.BOM_UTF8).decode())
+        text = line.removeprefix(codecs.BOM_UTF8).strip().decode()
+        row, end = _JSON.raw_decode(text)
+        if end < len(text):
+            raise json.JSONDecodeError("Extra data", text, end)
     except ValueError as error:
         return Finding("CACHE_ROW_INVALID_JSON", f"this line of the data file is not valid JSON: {error}")
     return row if isinstance(row, dict) else Finding("CACHE_ROW_NOT_OBJECT", "this line is not a JSON object")
