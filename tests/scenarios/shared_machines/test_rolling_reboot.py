@@ -34,6 +34,7 @@ def test_forced_run_stops_at_a_machine_that_hangs_and_a_rerun_continues(machines
         finally:
             machines.run(second, f"rm {HANG_FILE}")
         machines.citus.wait_until_redundant()
+        wait_for(lambda: machines.redis[second].redis().info()["master_link_status"] == "up", 60)
         boots = machines.read_boots()
         run = playbook.run(FORCE, name="reboot")
         assert machines.list_rebooted(boots) == [third]
