@@ -20,7 +20,7 @@ releases:
         - Redis and Valkey in standalone, replication, Sentinel and Cluster mode,
           with Redis modules and several instances per machine.
         - Redis replicas that keep running on a full disk. After a restart, Sentinel
-          does not promote them in place of a running primary until they have synchronized.
+          does not promote them in place of a running primary until they have synchronized. After a power failure, they wait for a member with newer data.
         - Live Redis configuration changes, rolling restarts, planned switchover,
           upgrades, online resharding and removal.
         - A switchover that completes although the old primary's disk is full, and

@@ -146,6 +146,11 @@ class NodeState:
         return self.is_reachable and self.role == "replica"
 
     @property
+    def is_suspended(self) -> bool:
+        """Whether it is a replica with the start guard's temporary priority; see start_guard/candidacy.py."""
+        return self.is_replica and self.age is None and not self.priority
+
+    @property
     def is_cut_off(self) -> bool:
         """Whether it follows an external primary without a link. No replica can then connect to it (NOMASTERLINK)."""
         return bool(self.source) and not (self.is_link_up or self.is_syncing or self.is_loading)

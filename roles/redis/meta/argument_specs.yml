@@ -493,6 +493,7 @@ argument_specs:
       redis_start_guard_timeout:
         description:
           - Seconds that a primary whose data files may be stale waits for unreachable replicas, or for a failover, before it starts.
+          - In Sentinel mode, also the seconds without a running primary after which a restarted replica can be promoted.
           - B(On change:) live.
         type: int
         default: 60

@@ -1,4 +1,6 @@
-"""A replica that restarted with old data does not replace a running primary, and a full disk crashes no replica."""
+"""A replica that restarted with old data does not replace newer data, and a full disk crashes no replica."""
+
+from concurrent.futures import ThreadPoolExecutor
 
 from disk_faults import fail_snapshot, full_disks
 from local_cluster import LocalCluster
@@ -39,6 +41,19 @@ def crash_and_restart(servers):
         server.service.kill()
     for server in servers:
         server.service.start()
+
+
+def lose_power(cache, newest):
+    """Kill every Redis server, after only `newest` has saved ALL_KEYS keys. The Sentinels keep running."""
+    write_new_keys(cache.primary, cache.replicas)
+    newest.call("SAVE")
+    for instance in cache.instances:
+        instance.service.kill(power_loss=True)
+
+
+def forget_failover_attempts(cache):
+    for sentinel in cache.sentinels:
+        sentinel.log_file.write_text("")
 
 
 def wait_for_failover_attempt(cache):
@@ -84,8 +99,7 @@ def test_replicas_with_an_old_aof_do_not_replace_an_unresponsive_primary(network
         for replica in replicas:
             replica.service.start()
         # Attempts before now found no running replica.
-        for sentinel in cache.sentinels:
-            sentinel.log_file.write_text("")
+        forget_failover_attempts(cache)
         assert not wait_for_failover_attempt(cache)
     wait_for_keys(cache.instances, ALL_KEYS)
     wait_for_priority(replicas, "100")
@@ -104,17 +118,44 @@ def test_replica_with_old_data_is_promoted_once_the_primary_is_dead(network):
     wait_for(lambda: cache.primary.call("SET", "key", 1), 60)
 
 
-def test_newest_replica_is_promoted_after_a_power_loss(network):
+def test_newest_data_survives_a_power_loss_if_an_older_replica_returns_first(network):
     cache = start_deployment(network, redis_start_guard_timeout=120)
-    primary, replicas = cache.primary, cache.replicas
-    write_new_keys(primary, replicas)
-    replicas[1].call("SAVE")
-    for instance in cache.instances:
-        instance.service.kill(power_loss=True)
-    for instance in (*replicas, primary):
-        instance.service.start()
+    primary, (older, newer) = cache.primary, cache.replicas
+    lose_power(cache, newest=newer)
+    older.service.start()
+    forget_failover_attempts(cache)
+    assert not wait_for_failover_attempt(cache)
+    with ThreadPoolExecutor() as pool:
+        start = pool.submit(primary.service.start)
+        forget_failover_attempts(cache)
+        assert not wait_for_failover_attempt(cache) and not start.done()
+        newer.service.start()
+        start.result()
     wait_for_keys(cache.instances, ALL_KEYS)
     wait_for_priority(cache.instances, "100")
+
+
+def test_newest_replica_is_promoted_if_the_primary_stays_down_after_a_power_loss(network):
+    cache = start_deployment(network, redis_start_guard_timeout=20)
+    older, newer = cache.replicas
+    lose_power(cache, newest=newer)
+    older.service.start()
+    wait_for(lambda: older.call("INFO")["uptime_in_seconds"] >= 8, 60)
+    newer.service.start()
+    wait_for(lambda: older.is_primary() or newer.is_primary(), 120)
+    wait_for_keys([older, newer], ALL_KEYS)
+    wait_for_priority([older, newer], "100")
+
+
+def test_newest_primary_keeps_its_role_if_a_replica_stays_down_after_a_power_loss(network):
+    cache = start_deployment(network, redis_start_guard_timeout=30)
+    primary, (older, _dead) = cache.primary, cache.replicas
+    lose_power(cache, newest=primary)
+    older.service.start()
+    wait_for(lambda: older.call("INFO")["uptime_in_seconds"] >= 8, 60)
+    primary.service.start()
+    wait_for_keys([primary, older], ALL_KEYS)
+    wait_for_priority([primary, older], "100")
 
 
 def test_run_that_allows_writes_on_full_disks_crashes_no_replica(network):

@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.dec
     Peer,
     Situation,
     decide_start_action,
+    may_have_newer_data,
 )
 from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.peers import Peers
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments import build_deployments
@@ -33,6 +34,11 @@ def primary(keys, **fields):
 
 def case(data, *peers, missing=(), **options):
     return Situation(data, list(peers), list(missing), **options)
+
+
+def after_power_loss(data, replica, suspended_for, **options):
+    peer = follower(replace(replica, age=None), suspended_for=suspended_for)
+    return case(data, peer, has_sentinels=True, timeout=60, **options)
 
 
 LARGER = replace(RESTARTED, keys=600)
@@ -59,6 +65,10 @@ CASES = {
     "recovery source vanished": (case(RDB, missing="b", request=state.RECOVER, is_overdue=True), "BLOCK"),
     "failover expected": (case(RDB, follower(NEWER), has_sentinels=True), "WAIT"),
     "no Sentinel quorum": (case(RDB, follower(NEWER), has_sentinels=True, is_overdue=True), "RECOVER b"),
+    "newer replica cannot be promoted": (after_power_loss(RDB, NEWER, 5), "RECOVER b"),
+    "newest replica may still return": (after_power_loss(RDB, RDB, 29, missing="c"), "WAIT"),
+    "older replica can be promoted soon": (after_power_loss(NEWER, RDB, 30, missing="c"), "START"),
+    "older replica can be promoted now": (after_power_loss(NEWER, RDB, None, missing="c"), "START"),
     "failover done": (case(AOF, primary(490, fork_offset=9, uptime=900), has_sentinels=True), "JOIN b"),
     "empty replica was promoted": (case(RDB, primary(0, fork_offset=1), has_sentinels=True), "BLOCK"),
     "unrelated primary": (case(RDB, primary(9), follower(RDB, "c")), "START"),
@@ -106,6 +116,22 @@ CASES = {
 def test_startup_check_decides_from_local_data_and_peer_state_whether_redis_may_start(situation, expected):
     decision = decide_start_action(situation)
     assert f"{decision.action.name} {decision.peer or ''}".strip() == expected
+
+
+@pytest.mark.parametrize(
+    ("own", "peers", "expected"),
+    [
+        (RDB, [], False),
+        (RDB, [follower(RDB)], False),
+        (NEWER, [follower(RDB)], False),
+        (EMPTY, [follower(EMPTY)], False),
+        (RDB, [follower(RDB), follower(NEWER, "c")], True),
+        (EMPTY, [follower(RDB)], True),
+        (NEWER, [follower(EMPTY, is_loading=True)], True),
+    ],
+)
+def test_restarted_replica_yields_only_to_one_that_may_be_newer(own, peers, expected):
+    assert may_have_newer_data(peers, own) is expected
 
 
 @pytest.mark.parametrize(

@@ -83,8 +83,7 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
 
 def _hide_temporary_priority(deployment: Deployment, state: InstanceState) -> InstanceState:
     """Keep a run from making a replica promotable before it has synchronized; see start_guard/candidacy.py."""
-    own = state.replication
-    is_suspended = deployment.traits.has_sentinels and own and own.is_replica and own.age is None and not own.priority
+    is_suspended = deployment.traits.has_sentinels and state.replication and state.replication.is_suspended
     if not is_suspended or not state.running:
         return state
     wanted = dict.fromkeys(("replica-priority", "slave-priority"), state.wanted["replica-priority"])

@@ -1,8 +1,9 @@
-"""Keep Sentinel from promoting a replica that has started, but not yet synchronized, while a primary is running.
+"""Keep Sentinel from promoting a replica that has started, but not yet synchronized, in place of newer data.
 
 Sentinel skips a replica whose link has been down for too long (sentinelSelectSlave in src/sentinel.c). Since Redis 6.2,
 a replica that has had no link since it started reports a downtime of -1, and passes that test however old its data is.
-Sentinel also replaces a primary that is running, if it replies to PING with an error such as MISCONF or BUSY.
+Sentinel also replaces a primary that is running, if it replies to PING with an error such as MISCONF or BUSY. After
+a power failure, it promotes the first replica that returns.
 
 The replica therefore starts with replica-priority 0. A comment in redis.conf has the regular priority: it survives
 CONFIG REWRITE and a crash, and disappears when a run writes the file. `path` is always that of redis.conf.
@@ -17,8 +18,9 @@ import re
 from collections.abc import Callable
 
 from ...host import fs, wait
-from .. import configuration, topology
+from .. import configuration, data_sets, topology
 from ..connection import Client, parse_pairs
+from .decision import may_have_newer_data
 from .peers import ERRORS, Peers
 
 DIRECTIVE = "replica-priority"
@@ -28,6 +30,8 @@ ZERO_LINE = f"{DIRECTIVE} 0\n".encode()
 POLL_SECONDS = 0.2
 # How often to look for a running primary within the start guard's timeout.
 PRIMARY_CHECKS = 6
+# How many timeouts an older replica waits. A newer one may start at the end of the first, and waits for its own.
+OLDER_REPLICA_TIMEOUTS = 3
 
 
 def _read(path: str) -> bytes:
@@ -99,6 +103,7 @@ def resume_when_safe(path: str, load_peers: Callable[[], Peers], timeout: float,
     """Wait, and restore the priority of the local server, whose process ID is `pid`.
 
     The wait ends when the server has synchronized or was promoted, or when no primary has run for `timeout` seconds.
+    That time is multiplied by OLDER_REPLICA_TIMEOUTS while another replica may have newer data.
     After an error, `load_peers()` reads the credentials again, because a run may have changed them.
     """
     for _elapsed in wait.poll(math.inf, 1):
@@ -122,7 +127,9 @@ def _wait_until_safe(client: Client, peers: Peers, timeout: float) -> None:
             return
         if elapsed >= checked + timeout / PRIMARY_CHECKS:
             checked = elapsed
-            if peers.has_running_primary(*peers.query_other_instances(), own.upstream or ""):
+            found, missing = peers.query_other_instances()
+            is_older = may_have_newer_data(found, data_sets.build_from_server_state(own))
+            if peers.has_running_primary(found, missing, own.upstream or ""):
                 seen = elapsed
-            elif elapsed >= seen + timeout:
+            elif elapsed >= seen + timeout * (OLDER_REPLICA_TIMEOUTS if is_older else 1):
                 return

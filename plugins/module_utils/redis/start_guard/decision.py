@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import enum
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from .. import data_sets, write_block
@@ -41,6 +41,8 @@ class Peer:
     has_voters: bool = True
     is_election_overdue: bool = False
     min_replicas: int = 0
+    # seconds since it started, if Sentinel cannot promote it yet; see candidacy.py
+    suspended_for: int | None = None
 
 
 @dataclass(frozen=True)
@@ -55,6 +57,8 @@ class Situation:
     is_cluster: bool = False
     request: str | None = None
     is_overdue: bool = False
+    # redis_start_guard_timeout, in seconds
+    timeout: int = 0
 
 
 @dataclass(frozen=True)
@@ -85,6 +89,12 @@ def decide_write_block(own: Block, situation: Situation) -> Block:
     of_replicas = [block for peer, block in found if block is Block.OPERATOR or not peer.is_follower]
     theirs = max(of_primaries or of_replicas, default=Block.NONE)
     return theirs if theirs >= Block.PROMOTION else own
+
+
+def may_have_newer_data(peers: Sequence[Peer], own: DataSet) -> bool:
+    """Whether one of the running `peers` has newer data than the local replica, or is still loading its data."""
+    newest = data_sets.select_replica_with_newest_data({"": own} | {peer.host: peer.data for peer in peers})
+    return bool(newest) or any(peer.is_loading for peer in peers)
 
 
 def _decide_to_wait_for_loading_peer(peer: Peer) -> Decision:
@@ -169,7 +179,8 @@ def _decide_whether_to_wait_for_failover(situation: Situation, replica: Peer, re
         return Decision(Action.BLOCK if situation.is_overdue else Action.WAIT, reason=reason)
     # A cluster replica that has not had a link since it started never requests a failover.
     may_be_elected = replica.data.age is not None and replica.has_voters and not replica.is_election_overdue
-    if (situation.has_sentinels or (situation.is_cluster and may_be_elected)) and not situation.is_overdue:
+    may_be_promoted = situation.has_sentinels and replica.suspended_for is None
+    if (may_be_promoted or (situation.is_cluster and may_be_elected)) and not situation.is_overdue:
         return Decision(Action.WAIT, reason=f"{reason} Waiting for a failover.")
     return Decision(Action.RECOVER, replica.host, reason)
 
@@ -234,8 +245,9 @@ def _find_new_primary(situation: Situation, followers: Mapping[str, DataSet]) ->
 def _decide_whether_to_wait_for_replicas(situation: Situation, followers: Mapping[str, DataSet]) -> Decision | None:
     if not situation.missing or any(data.age is not None for data in followers.values()):
         return None
-    if followers and situation.has_sentinels:
-        # While the primary waits, the Sentinels could promote a replica with older data.
+    suspensions = [peer.suspended_for for peer in situation.peers if peer.host in followers]
+    if situation.has_sentinels and any(seconds is None or 2 * seconds >= situation.timeout for seconds in suspensions):
+        # The primary must be running before the Sentinels can promote a replica, which may have older data.
         return None
     own = situation.data
     if situation.request == state.RECOVER:

@@ -81,7 +81,7 @@ class Guard:
             found, missing = peers.query_other_instances()
             elapsed = time.monotonic() - began
             data = dataclasses.replace(own, age=files.age_seconds + int(elapsed))
-            situation = Situation(data, found, missing, *kind, request, elapsed >= self.job.timeout)
+            situation = Situation(data, found, missing, *kind, request, elapsed >= self.job.timeout, self.job.timeout)
             if not request:  # A run has already decided, and may be reopening the site.
                 self.update_write_block(situation)
             decision = decide_start_action(situation)
@@ -115,15 +115,16 @@ class Guard:
         return True
 
     def suspend_candidacy(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
-        """Keep Sentinel from promoting a replica in place of a running primary. Return whether the server may start."""
+        """Keep Sentinel from promoting a replica before it has synchronized. Return whether the server may start."""
         if not situation.has_sentinels or not (situation.is_replica or decision.peer):
             return True
         try:
-            is_needed = peers.has_running_primary(situation.peers, situation.missing, self.settings["replicaof"])
-            if is_needed and candidacy.suspend(self.job.conf):
+            if candidacy.suspend(self.job.conf):
                 text = "Starting with replica-priority 0, so that Sentinel promotes this replica only after it has"
-                self.log(Finding("REDIS_START_NOT_PROMOTABLE", f"{text} synchronized, or if the primary has stopped."))
+                self.log(Finding("REDIS_START_NOT_PROMOTABLE", f"{text} synchronized, or if no primary returns."))
         except OSError as error:
+            if not peers.has_running_primary(situation.peers, situation.missing, self.settings["replicaof"]):
+                return True  # This replica may have the only copy of the data.
             self.report_blocked_start(
                 f"Cannot set replica-priority 0 in {self.job.conf} ({error}), so Sentinel could promote this replica "
                 "with old data. Make that file writable, or free disk space."

@@ -111,9 +111,9 @@ class Peers:
         if not self.is_cluster:
             is_upstream = self._has_endpoint(host, self.settings["replicaof"])
             linked_to = (state.upstream or "") if state.is_link_up else ""
-            return Peer(
-                host, data, is_primary, is_loading, is_follower, is_upstream, linked_to, min_replicas=reply.min_replicas
-            )
+            suspended_for = state.uptime if state.is_suspended else None
+            peer = Peer(host, data, is_primary, is_loading, is_follower, is_upstream, linked_to)
+            return replace(peer, min_replicas=reply.min_replicas, suspended_for=suspended_for)
         shard = self.myself.primary_id or self.node_id
         endpoints = [node.endpoint for name, node in self.nodes.items() if shard in (name, node.primary_id)]
         if not is_follower and not any(self._has_endpoint(host, endpoint) for endpoint in endpoints):
