@@ -179,6 +179,9 @@ def determine_which_has_newer_data(primary: DataSet, replica: DataSet) -> Newest
         # After deletions or expiry, older files can have more keys.
         if primary.origin == "replaced":
             return Newest.REPLICA if has_fewer_keys(primary, replica) else Newest.UNCLEAR
+        # A restarted replica forgets its previous ID, but from Redis 7.0 offsets continue across all changes of the ID.
+        if primary.origin == "unknown" and replica.restores_id and replica.offset > primary.offset > 1:
+            return Newest.REPLICA
         # Without a stop record, a power failure looks the same as a disk that was restored from a snapshot.
         may_be_restored = primary.origin == "unknown" and has_fewer_keys(replica, primary)
         return Newest.UNCLEAR if may_be_restored or has_fewer_keys(primary, replica) else Newest.PRIMARY

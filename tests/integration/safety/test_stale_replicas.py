@@ -147,6 +147,20 @@ def test_newest_replica_is_promoted_if_the_primary_stays_down_after_a_power_loss
     wait_for_priority([older, newer], "100")
 
 
+def test_newest_data_survives_a_power_loss_if_the_primary_last_saved_before_a_switchover(network):
+    cache = start_deployment(network, redis_start_guard_timeout=120)
+    cache.switch_over(cache.replicas[0])
+    primary, replicas = cache.wait_until_healthy().primary, cache.replicas
+    primary.call("DEL", primary.call("RANDOMKEY"))
+    wait_for_keys(replicas, KEYS - 1)
+    wait_for(lambda: replicas[0].call("SAVE"), 60)
+    for instance in cache.instances:
+        instance.service.kill(power_loss=True)
+    for instance in (*replicas, primary):
+        instance.service.start()
+    wait_for_keys(cache.instances, KEYS - 1)
+
+
 def test_newest_primary_keeps_its_role_if_a_replica_stays_down_after_a_power_loss(network):
     cache = start_deployment(network, redis_start_guard_timeout=30)
     primary, (older, _dead) = cache.primary, cache.replicas

@@ -42,6 +42,7 @@ def after_power_loss(data, replica, suspended_for, **options):
 
 
 LARGER = replace(RESTARTED, keys=600)
+SWITCHED = replace(RESTARTED, restores_id=True)
 SUCCESSOR = primary(490, previous_id="x", fork_offset=150)
 UNELECTABLE = follower(NEWER, has_voters=False)
 CASES = {
@@ -69,6 +70,9 @@ CASES = {
     "newest replica may still return": (after_power_loss(RDB, RDB, 29, missing="c"), "WAIT"),
     "older replica can be promoted soon": (after_power_loss(NEWER, RDB, 30, missing="c"), "START"),
     "older replica can be promoted now": (after_power_loss(NEWER, RDB, None, missing="c"), "START"),
+    "replica saved after a switchover": (after_power_loss(RDB, SWITCHED, 5), "RECOVER b"),
+    "primary saved after a switchover": (after_power_loss(replace(RDB, offset=901), SWITCHED, 5), "START"),
+    "offset may have been reset": (after_power_loss(RDB, replace(SWITCHED, restores_id=False), 5), "START"),
     "failover done": (case(AOF, primary(490, fork_offset=9, uptime=900), has_sentinels=True), "JOIN b"),
     "empty replica was promoted": (case(RDB, primary(0, fork_offset=1), has_sentinels=True), "BLOCK"),
     "unrelated primary": (case(RDB, primary(9), follower(RDB, "c")), "START"),

@@ -31,7 +31,8 @@ POLL_SECONDS = 0.2
 # How often to look for a running primary within the start guard's timeout.
 PRIMARY_CHECKS = 6
 # How many timeouts an older replica waits. A newer one may start at the end of the first, and waits for its own.
-OLDER_REPLICA_TIMEOUTS = 3
+# Sentinel then tries again within twice failover-timeout, which by default equals the timeout.
+OLDER_REPLICA_TIMEOUTS = 5
 
 
 def _read(path: str) -> bytes:
