@@ -116,7 +116,7 @@ def test_read_port_serves_until_the_failover(cache):
         old.service.kill()
         wait_for(lambda: reader.info("replication").get("master_link_down_since_seconds", 0) >= 3)
         assert cache.find_server(READ_PORT) not in (None, old)
-    wait_for(lambda: cache.find_server() not in (None, old), 90)
+    wait_for(lambda: cache.find_server() not in (None, old), 180)  # Sentinel repeats a split vote after 120 seconds.
 
 
 def test_connection_from_before_a_reload_is_closed(cache):

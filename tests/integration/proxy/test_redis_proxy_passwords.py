@@ -54,7 +54,7 @@ def test_outdated_proxy_serves_and_follows_a_failover_until_a_rotation(network, 
 
     old = cache.primary
     old.service.kill()
-    wait_for(lambda: cache.find_server() not in (None, old), 90)
+    wait_for(lambda: cache.find_server() not in (None, old), 180)  # Sentinel repeats a split vote after 120 seconds.
     old.service.start()
     cache.wait_until_healthy().start_proxy()
 
