@@ -66,6 +66,8 @@ def test_exporter_user_survives_config_rewrite_and_restart(server):
     assert f"user {USER} " in server.config_file.read_text()
     server.service.restart()
     wait_for(lambda: log_in(server).ping(), 60)
+    # The start guard restores the priority a moment after the synchronization.
+    wait_for(lambda: server.kind == "sentinel" or server.get_config("replica-priority") != "0", 60)
     assert not server.configure()["changed"]
 
 
