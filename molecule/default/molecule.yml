@@ -9,6 +9,7 @@ dependency:
 ansible:
   playbooks:
     create: create.yml
+    prepare: prepare.yml              # the group_vars of ../shared would replace the SSH settings
     converge: converge.yml
     side_effect: side_effect.yml
     destroy: destroy.yml
@@ -23,6 +24,7 @@ scenario:
     - dependency
     - destroy
     - create
+    - prepare
     - check                           # check mode must work before Redis is installed
     - converge
     - idempotence
