@@ -18,7 +18,8 @@ class Event:
     """A fault or operation that is run under load.
 
     `lost` limits the number of lost writes. `gap` limits write downtime, in seconds or as a function of the failure
-    detection time. With None, the value is only reported. `before` runs before the load starts.
+    detection time. With None, the value is only reported. `before` runs before the load starts. In a change that must
+    not fail requests, `error_seconds` allows them to fail during one period of that length.
     """
 
     title: str
@@ -26,6 +27,7 @@ class Event:
     gap: float | Callable | None
     action: Callable
     before: Callable | None = None
+    error_seconds: float = 0
 
     def gap_limit(self, timeout):
         return self.gap(timeout) if callable(self.gap) else self.gap
@@ -34,9 +36,9 @@ class Event:
 class Events(dict):
     """{name: Event} for one kind of deployment, in execution order."""
 
-    def event(self, name, title, lost, gap, before=None):
+    def event(self, name, title, lost, gap, before=None, error_seconds=0):
         def register(function):
-            self[name] = Event(title, lost, gap, function, before)
+            self[name] = Event(title, lost, gap, function, before, error_seconds)
             return function
 
         return register

@@ -93,8 +93,11 @@ class TransitionResult(EventResult):
         return sum(each["count"] for each in self.result.errors.values())
 
     def failures(self):
+        times = [each[end] for each in self.result.errors.values() for end in ("first", "last")]
+        if not times or max(times) - min(times) < self.event.error_seconds:
+            return super().failures()
         errors = ", ".join(f"{kind} {each['count']}" for kind, each in self.result.errors.items())
-        return [*super().failures(), *([f"{self.failed()} requests failed ({errors})"] if errors else [])]
+        return [*super().failures(), f"{self.failed()} requests failed ({errors})"]
 
     def row(self):
         requests = self.result.acknowledged + self.result.reads + self.failed()

@@ -18,6 +18,9 @@ UNSECURED = {"redis_tls": "off", "redis_tls_clients": "password", "cistern_firew
 UNSECURED.update(redis_default_user=True, redis_users=[])
 # Maximum playbook runs per change. The longest change, from plaintext to required TLS, takes three.
 MAX_RUNS = 5
+# The bus does not label a node's two ports: the receiver interprets them by its own tls-cluster (Redis,
+# getClientPortFromClusterMsg). While the nodes disagree, and until the next ping, the slot map can name the wrong port.
+PORT_SWAP_SECONDS = 10
 CA = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -noenc -days 99 -subj /CN=another"
 CA += " -addext keyUsage=critical,keyCertSign,cRLSign"
 
@@ -104,7 +107,7 @@ class SecuredCluster(Cluster):
         return ClusterLoad(endpoints, values["REDIS_PASSWORD"], ca=ca, user=values.get("REDIS_USERNAME"))
 
 
-def transition(name, title):
+def transition(name, title, error_seconds=0):
     """Register a security change as an event whose note is the number of playbook runs that it took."""
 
     def register(function):
@@ -113,12 +116,12 @@ def transition(name, title):
             function(deployment)
             return str(deployment.runs - before)
 
-        return EVENTS.event(name, title, lost=0, gap=NO_GAP)(counted)
+        return EVENTS.event(name, title, lost=0, gap=NO_GAP, error_seconds=error_seconds)(counted)
 
     return register
 
 
-@transition("tls-on", "`redis_tls`: `off` to `required`")
+@transition("tls-on", "`redis_tls`: `off` to `required`", PORT_SWAP_SECONDS)
 def tls_on(deployment):
     deployment.apply_change(redis_tls="required")
 
@@ -178,6 +181,6 @@ def default_on(deployment):
     deployment.apply_change(app_env_redis_user="")
 
 
-@transition("tls-off", "`redis_tls`: `required` to `off`")
+@transition("tls-off", "`redis_tls`: `required` to `off`", PORT_SWAP_SECONDS)
 def tls_off(deployment):
     deployment.apply_change(redis_tls="off")

@@ -6,8 +6,11 @@ import time
 
 import redis
 from cluster_load import ClusterLoad
-from load import RETRY_AFTER, TIMEOUT
+from load import RETRY_AFTER
 from redis.exceptions import RedisClusterException
+
+# In seconds. No host is paused under this workload, and a stall of the test machine must not count as a failed request.
+TIMEOUT = 2
 
 
 class TlsFallbackClusterLoad(ClusterLoad):

@@ -311,7 +311,7 @@ argument_specs:
           - TLS mode. With V(both), the instances accept TLS on O(redis_tls_port) in addition to plaintext. With V(required),
             replication, Sentinels and the cluster bus also use TLS, and the plain port is closed.
           - A running deployment moves to the new mode without downtime, one step per run. Each run reports whether another is
-            needed. Disabling TLS works the same way.
+            needed. Disabling TLS works the same way. In a Cluster, new connections can fail for a few seconds while the bus switches.
           - B(On change:) live. It takes up to three runs, and a port closes only after its clients have left. Sentinels and cluster nodes restart one
             at a time.
         type: str
