@@ -44,10 +44,13 @@ PEER_SETTINGS = {
 
 
 def compile_ansible() -> None:
-    """Write the bytecode of Ansible and its libraries, as a normal installation does. .venv is installed without it.
+    """Write the bytecode of Ansible, its libraries and the collection, so that no timing depends on earlier commands.
 
-    Otherwise the first timed run would compile them, unless an earlier command ran without PYTHONDONTWRITEBYTECODE.
+    A normal installation of Ansible has bytecode, but .venv is installed without it. The collection gets its bytecode
+    in the first run after its installation, which is slower than the timed runs.
     """
+    for name in ("module_utils", "plugin_utils"):
+        compileall.compile_dir(ROOT / "plugins" / name, quiet=2)
     for name in ("ansible", "cryptography", "jinja2", "packaging", "redis", "resolvelib", "yaml"):
         compileall.compile_dir(Path(importlib.util.find_spec(name).origin).parent, quiet=2)
 
