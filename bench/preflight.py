@@ -3,6 +3,7 @@
 
 import os
 import socket
+import statistics
 import subprocess
 import sys
 import time
@@ -17,17 +18,22 @@ from ansible_collections.cistern.core.plugins.module_utils.host.claims import ob
 
 CPU_LIMIT_SECONDS = 0.2
 REJECTION_LIMIT_SECONDS = 3
+ROUNDS = 3
 
 
-def is_rejection_fast(playbook: str, variable: str) -> bool:
-    """Measure how long a playbook takes to reject a misspelled variable."""
+def time_rejection(playbook: str, variable: str) -> float:
+    """Return the CPU seconds that a playbook takes to reject a misspelled variable."""
     command = ["ansible-playbook", "-i", "inventories/lab-all", f"playbooks/{playbook}.yml", "-e", f"{variable}=1"]
     before = os.times()
     output = subprocess.run(command, cwd=ROOT, env=provisioners.ENVIRONMENT, capture_output=True, text=True).stdout
     after = os.times()
     if "[VAR_UNKNOWN]" not in output:
         sys.exit(f"{playbook}.yml did not reject {variable}:\n{output}")
-    seconds = after.children_user + after.children_system - before.children_user - before.children_system
+    return after.children_user + after.children_system - before.children_user - before.children_system
+
+
+def is_rejection_fast(playbook: str, variable: str) -> bool:
+    seconds = statistics.median(time_rejection(playbook, variable) for _round in range(ROUNDS))
     print(f"{playbook}.yml rejects {variable}: {seconds:.1f} s of CPU (limit: {REJECTION_LIMIT_SECONDS} s)")
     return seconds < REJECTION_LIMIT_SECONDS
 
