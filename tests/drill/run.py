@@ -13,6 +13,7 @@ redis.yml runs with and without --check, and must report no changes. Exits with 
 
 import argparse
 import dataclasses
+import gc
 import subprocess
 import sys
 import time
@@ -100,6 +101,8 @@ def run_event(deployment, event, problems):
 def measure(deployment, event, timeout, kind):
     """Run one event under load, and return its measurements as an instance of `kind`."""
     problems = []
+    # The cluster clients of earlier events stay connected until they are collected, which can make a run refuse.
+    gc.collect()
     if event.before:
         try:
             event.before(deployment)
