@@ -59,3 +59,17 @@ def test_nightly_jobs_name_the_systems_of_their_hosts():
 
 def test_make_test_has_one_integration_stage():
     assert [name for name, _systems in list_jobs() if name.startswith("integration")] == ["integration"]
+
+
+def test_skipping_a_part_of_an_unsplit_stage_is_refused():
+    assert subprocess.run([ROOT / "tests/run", "--list", "--skip=integration:1"], check=False).returncode == 2
+    assert list_jobs("integration", "--skip=integration:1") == {("integration:2", "")}
+
+
+@pytest.mark.parametrize(
+    ("name", "page"),
+    [("molecule:quickstart", "README.md"), ("integration:2", "docs/alerts/PostgresqlRefusesConnections.md")],
+)
+def test_page_that_a_stage_executes_is_among_its_inputs(name, page, monkeypatch):
+    monkeypatch.setattr(sys, "path", list(sys.path))
+    assert page.startswith(runpy.run_path(str(ROOT / "tests/run"))["list_inputs"](name))
