@@ -71,7 +71,9 @@ def find_lab_errors(hostvars: HostVars) -> Iterator[str]:
     """Each lab address must be in `lab_subnet`, and a host may bind and announce only its own."""
     for name in hostvars:
         variables = hostvars.raw_get(name)
-        if "lab_subnet" not in variables:
+        if missing := [key for key in ("lab_network", "lab_subnet") if not variables.get(key)]:
+            if LAB_ADDRESS.match(str(variables.get("ansible_host"))):
+                yield f"{name} has a lab address, but no {' or '.join(missing)}"
             continue
         if variables.get("lab_suite", "") not in SUITES:
             yield f"lab_suite of {name} is {variables['lab_suite']}, which is an unknown release"

@@ -31,6 +31,7 @@ STATE_FILES = {
 }
 # {variable: value} that must each be reported on a host of the smoke scenario.
 MISTAKES = {"redis_prot": 1, "citus_prot": 1, "redis_bind": ["{{ ansible_host }}", "10.213.44.10"]}
+MISTAKES |= {"lab_subnet": None, "lab_network": None}
 
 
 def is_inventory(path: Path) -> bool:
@@ -63,9 +64,9 @@ def replace_passwords(inventory: Path) -> None:
         (group / "zz_passwords.json").write_text(OWN_PASSWORDS)
 
 
-def write_subnet(directory: Path, network: str) -> Path:
+def write_subnet(directory: Path, subnet: str) -> Path:
     path = directory / "subnet.yml"
-    path.write_text(json.dumps({"all": {"vars": {"lab_subnet": f"{network}.0/24"}}}))
+    path.write_text(json.dumps({"all": {"vars": {"lab_network": "test", "lab_subnet": subnet}}}))
     return path
 
 
@@ -74,7 +75,7 @@ def write_stacks(root: Path, patch: pytest.MonkeyPatch) -> Iterator[list[Path]]:
     for name in stack.NETWORKS:
         each = stack.Stack(name, project=None)
         each.edit({})
-        yield [write_subnet(each.directory, each.network), each.directory / "hosts.yml"]
+        yield [write_subnet(each.directory, f"{each.network}.0/24"), each.directory / "hosts.yml"]
 
 
 def list_subclasses(base: type) -> list[type]:
@@ -96,8 +97,8 @@ def write_benchmarks(root: Path, patch: pytest.MonkeyPatch) -> Iterator[list[Pat
         setup.archive_scripts = ()
         setup.prepare(4 if isinstance(setup, provisioners.Citus) else 3, "128mb")
         # The separate machines do not exist.
-        subnet = [] if name == targets.SEPARATE else [write_subnet(directory, provisioners.SUBNET)]
-        yield [*subnet, directory / f"{setup.slug}.yml"]
+        subnet = "0.0.0.0/0" if name == targets.SEPARATE else f"{provisioners.SUBNET}.0/24"
+        yield [write_subnet(directory, subnet), directory / f"{setup.slug}.yml"]
     (root / "bench/scale").mkdir()
     scale.write_inventory(root / "bench/scale", 20)
     yield [root / "bench/scale"]
@@ -105,7 +106,8 @@ def write_benchmarks(root: Path, patch: pytest.MonkeyPatch) -> Iterator[list[Pat
 
 def write_mistakes(root: Path) -> Iterator[list[Path]]:
     for name, value in MISTAKES.items():
-        (root / f"{name}.yml").write_text(json.dumps({name.partition("_")[0]: {"vars": {name: value}}}))
+        group = "citus" if name.startswith("citus_") else "redis"
+        (root / f"{name}.yml").write_text(json.dumps({group: {"vars": {name: value}}}))
         yield [root / "molecule/smoke/inventory.yml", root / f"{name}.yml"]
 
 

@@ -14,10 +14,12 @@ def list_scripts(directory: str) -> list[str]:
     return sorted(path.stem for path in (ROOT / directory).glob("*.py") if "__main__" in path.read_text("utf-8"))
 
 
-@pytest.mark.parametrize("directory", ["tests/drill", "bench"])
-def test_scripts_can_be_imported(directory):
-    names = list_scripts(directory)
-    subprocess.run([sys.executable, "-c", f"import {', '.join(names)}"], cwd=ROOT / directory, check=True)
+@pytest.mark.parametrize(
+    ("directory", "name"), [(each, name) for each in ("tests/drill", "bench") for name in list_scripts(each)]
+)
+def test_script_can_be_imported(directory, name):
+    """Each needs its own process, because the scripts extend sys.path."""
+    subprocess.run([sys.executable, "-c", f"import {name}"], cwd=ROOT / directory, check=True)
 
 
 @pytest.mark.parametrize(("variable", "directory"), [("DRILLS", "tests/drill"), ("BENCHMARKS", "bench")])
@@ -31,3 +33,11 @@ def test_files_that_the_scripts_name_exist():
     paths = re.findall(r'"((?:molecule|tests|docs|inventories|playbooks)/[\w./-]+)"', text)
     assert paths
     assert [path for path in paths if not (ROOT / path).exists()] == []
+
+
+def test_inventories_that_the_drills_name_by_a_relative_path_exist():
+    text = "".join(path.read_text("utf-8") for path in ROOT.glob("tests/drill/*.py"))
+    files = [str(path) for directory in ("tests/drill", "molecule") for path in (ROOT / directory).rglob("*.yml")]
+    names = re.findall(r'"([\w/]+\.yml)"', text)
+    assert names
+    assert [name for name in names if not any(file.endswith(f"/{name}") for file in files)] == []
