@@ -84,4 +84,4 @@ releases:
         the text of messages are not stable.'
     fragments:
       - first_release.yml
-    release_date: '2027-01-02'
+    release_date: '2027-01-04'
