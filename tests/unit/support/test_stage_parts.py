@@ -61,15 +61,23 @@ def test_make_test_has_one_integration_stage():
     assert [name for name, _systems in list_jobs() if name.startswith("integration")] == ["integration"]
 
 
-def test_skipping_a_part_of_an_unsplit_stage_is_refused():
-    assert subprocess.run([ROOT / "tests/run", "--list", "--skip=integration:1"], check=False).returncode == 2
+@pytest.mark.parametrize("arguments", ["--skip=integration:1", "--skip=alerts", "lint --skip=unit", "--all --skip=vm"])
+def test_skip_without_effect_is_refused(arguments):
+    assert subprocess.run([ROOT / "tests/run", "--list", *arguments.split()], check=False).returncode == 2
+
+
+def test_part_can_be_skipped():
     assert list_jobs("integration", "--skip=integration:1") == {("integration:2", "")}
 
 
 @pytest.mark.parametrize(
-    ("name", "page"),
-    [("molecule:quickstart", "README.md"), ("integration:2", "docs/alerts/PostgresqlRefusesConnections.md")],
+    ("name", "path"),
+    [
+        ("molecule:quickstart", "README.md"),
+        ("integration:2", "docs/alerts/PostgresqlRefusesConnections.md"),
+        ("oldest:ansible", "molecule/smoke/inventory.yml"),
+    ],
 )
-def test_page_that_a_stage_executes_is_among_its_inputs(name, page, monkeypatch):
+def test_file_that_a_stage_reads_is_among_its_inputs(name, path, monkeypatch):
     monkeypatch.setattr(sys, "path", list(sys.path))
-    assert page.startswith(runpy.run_path(str(ROOT / "tests/run"))["list_inputs"](name))
+    assert path.startswith(runpy.run_path(str(ROOT / "tests/run"))["list_inputs"](name))
