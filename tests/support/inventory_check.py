@@ -21,6 +21,7 @@ from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.loader import action_loader, init_plugin_loader, lookup_loader
 from ansible.template import Templar
+from ansible.utils.display import Display
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 from example_passwords import VAULT_PASSWORD
@@ -91,7 +92,10 @@ def list_errors(sources: list[str]) -> list[str]:
     loader = DataLoader()
     loader.set_vault_secrets(VAULT_SECRETS)
     try:
-        inventory = InventoryManager(loader, sources)
+        with mock.patch.object(Display(), "warning") as warning:  # Ansible only warns about a misspelled key
+            inventory = InventoryManager(loader, sources)
+        if warning.called:
+            return [str(call) for call in warning.call_args_list]
         manager = VariableManager(loader, inventory)
         hostvars = HostVars(inventory, manager, loader)
         return [*find_lab_errors(hostvars), *find_validation_errors(loader, inventory, manager)]

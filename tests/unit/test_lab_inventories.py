@@ -38,7 +38,8 @@ def is_inventory(path: Path) -> bool:
     text = path.read_text(encoding="utf-8")
     groups = re.search(r"(?m)^\w+:", text) and yaml.load(text, yaml.CBaseLoader)
     return isinstance(groups, dict) and any(
-        isinstance(group, dict) and group.keys() & {"hosts", "children", "vars"} for group in groups.values()
+        isinstance(group, dict) and (name == "all" or group.keys() & {"hosts", "children", "vars"})
+        for name, group in groups.items()
     )
 
 

@@ -41,3 +41,15 @@ def test_inventories_that_the_drills_name_by_a_relative_path_exist():
     names = re.findall(r'"([\w/]+\.yml)"', text)
     assert names
     assert [name for name in names if not any(file.endswith(f"/{name}") for file in files)] == []
+
+
+@pytest.mark.parametrize(
+    ("script", "paths"),
+    [
+        ("run", "[ROOT / 'molecule' / each.scenario / each.inventory for each in DRILLS.values()]"),
+        ("sites", "INVENTORIES.values()"),
+    ],
+)
+def test_inventories_whose_paths_a_drill_computes_exist(script, paths):
+    code = f"from {script} import *; [open(path).close() for path in {paths}]"
+    subprocess.run([sys.executable, "-c", code], cwd=ROOT / "tests/drill", check=True)
