@@ -32,6 +32,8 @@ STATE_FILES = {
 # {variable: value} that must each be reported on a host of the smoke scenario.
 MISTAKES = {"redis_prot": 1, "citus_prot": 1, "redis_bind": ["{{ ansible_host }}", "10.213.44.10"]}
 MISTAKES |= {"lab_subnet": None, "lab_network": None}
+# A misspelled key of a group, which must also be reported.
+UNKNOWN_KEY = "childern"
 
 
 def is_inventory(path: Path) -> bool:
@@ -110,6 +112,8 @@ def write_mistakes(root: Path) -> Iterator[list[Path]]:
         group = "citus" if name.startswith("citus_") else "redis"
         (root / f"{name}.yml").write_text(json.dumps({group: {"vars": {name: value}}}))
         yield [root / "molecule/smoke/inventory.yml", root / f"{name}.yml"]
+    (root / f"{UNKNOWN_KEY}.yml").write_text(json.dumps({"all": {UNKNOWN_KEY: {"app": {}}}}))
+    yield [root / "molecule/smoke/inventory.yml", root / f"{UNKNOWN_KEY}.yml"]
 
 
 def test_inventories_are_valid(tmp_path):
@@ -137,7 +141,7 @@ def test_inventories_are_valid(tmp_path):
     )
 
     errors = json.loads(output)
-    for name in MISTAKES:
+    for name in (*MISTAKES, UNKNOWN_KEY):
         assert any(name in error for error in errors.pop(f"{name}.yml"))
     for name in WITHOUT_SERVERS:
         assert "[INVENTORY_GROUP_MISSING]" in errors[name].pop()
