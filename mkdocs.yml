@@ -133,6 +133,7 @@ nav:
       - concepts/reliability.md
       - concepts/performance.md
       - concepts/ubuntu.md
+      - concepts/versions.md
       - concepts/limitations.md
       - concepts/setup-guide.md
   - Reference:

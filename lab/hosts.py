@@ -8,7 +8,8 @@
 
 Required inventory variables: lab_network, lab_subnet and ansible_host. Optional host variables:
 
-    lab_suite            release codename, such as bookworm or noble; the default is this machine's release
+    lab_suite            release codename, such as bookworm or noble; the default is this machine's release.
+                         If Ubuntu's archive is unreachable, Debian testing replaces resolute (Ubuntu 26.04)
     lab_os_release       a file in lab/os-release that replaces the host's os-release, to simulate another system
     lab_memory           memory limit, such as 512m
     lab_keeps_bytecode   cache the bytecode of Ansible modules; see lab/bytecode.py
@@ -18,6 +19,7 @@ Inventory hosts with the same address share one container, named cistern-<lab_ne
 """
 
 import argparse
+import functools
 import hashlib
 import json
 import os
@@ -35,6 +37,14 @@ READY_SECONDS = 60
 REMOVE_ATTEMPTS = 3
 BYTECODE = "/var/cache/lab-bytecode"  # as in lab/bytecode.py
 INOTIFY_INSTANCES = 1024  # each host uses five or six; the kernel default is 128
+# The systemd of these releases requires cgroup v2. On a machine with v1, the host mounts v2 itself, and then drops the
+# capability that it needed for that.
+CGROUP_V2_SUITES = ("resolute", "forky")
+INIT_WITH_CGROUP_V2 = """
+umount --recursive --lazy /sys/fs/cgroup
+mount -t cgroup2 none /sys/fs/cgroup
+exec setpriv --bounding-set=-sys_admin --inh-caps=-sys_admin /sbin/init
+"""
 
 
 class LabError(Exception):
@@ -69,6 +79,13 @@ def select_suite(host_vars):
     suite = host_vars.get("lab_suite", "")
     is_replaceable = suite in ("", "bookworm") and not host_vars.get("lab_os_release")
     return (os.environ.get("LAB_SUITE") or suite) if is_replaceable else suite
+
+
+@functools.cache
+def substitute_unreachable(suite: str) -> str:
+    """Return the release that a host really gets: Debian testing if Ubuntu 26.04 cannot be downloaded."""
+    is_unreachable = suite == "resolute" and subprocess.run([LAB / "sources", suite, "--probe"]).returncode
+    return "forky" if is_unreachable else suite
 
 
 def read_inventory(path):
@@ -139,7 +156,13 @@ def start_container(machine, network, existing):
         options += ["--memory", machine["memory"]]
     if machine["shared_dir"]:
         options += ["--volume", f"cistern-{network}:{machine['shared_dir']}"]
-    run_podman("create", *options, machine["image"], "/sbin/init")
+    # Ubuntu's installer and cloud images resolve the host's own name like this.
+    options += ["--add-host", f"{machine['names'][0]}:127.0.1.1"]
+    init = ["/sbin/init"]
+    if machine["suite"] in CGROUP_V2_SUITES and not Path("/sys/fs/cgroup/cgroup.controllers").exists():
+        options += ["--cap-add", "SYS_ADMIN"]
+        init = ["unshare", "--cgroup", "sh", "-ec", INIT_WITH_CGROUP_V2]
+    run_podman("create", *options, machine["image"], *init)
     if machine["os_release"]:
         run_podman("cp", LAB / "os-release" / machine["os_release"], f"{machine['name']}:/usr/lib/os-release")
     run_podman("start", machine["name"])
@@ -193,6 +216,8 @@ def build_image(suite):
 
 def start_hosts(path):
     network, subnet, machines = read_inventory(path)
+    for machine in machines:
+        machine["suite"] = substitute_unreachable(machine["suite"])
     suites = {machine["suite"] for machine in machines}
     with ThreadPoolExecutor() as pool:
         images = dict(zip(suites, pool.map(build_image, suites), strict=True))
@@ -212,7 +237,7 @@ def start_hosts(path):
         actions = list(pool.map(lambda machine: start_container(machine, network, existing), machines))
         states = list(pool.map(wait_until_ready, machines))
     for machine, action, state in zip(machines, actions, states, strict=True):
-        print(f"{machine['name']:<32} {machine['address']:<16} {action}, {state}")
+        print(f"{machine['name']:<32} {machine['address']:<16} {action}, {state}  {machine['suite']}".rstrip())
 
 
 def show_hosts(path):

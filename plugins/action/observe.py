@@ -5,13 +5,14 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable
 
-from ..module_utils.host import facts, records
+from ..module_utils.host import apt_sources, facts, records
 from ..module_utils.host.files import File, differs_from_fingerprint
 from ..module_utils.redis.connection import explain_uninspected
 from ..module_utils.units.drift import HostObservation
 from ..module_utils.units.spec import HostRequest
 from ..plugin_utils import ansible_compat
 from ..plugin_utils.ansible_compat import TaskData, Variables
+from ..plugin_utils.common import packages
 from ..plugin_utils.common.action import ReportingAction
 from ..plugin_utils.common.rendering import render_file_templates
 from ..plugin_utils.common.results import Register
@@ -57,6 +58,15 @@ def _needs_unit_changes(name: str, requirements: Variables, observed: HostObserv
         "firewall": observed.firewall,
     }[name]
     return bool(drift and drift.differs)
+
+
+def _format_apt_sources(file: Variables, host_facts: facts.Facts) -> Variables:
+    """Add the content to a file that lists a repository. Return any other file unchanged."""
+    if "repository" not in file.get("vars", {}):
+        return file
+    source = records.load(apt_sources.Source, file["vars"]["repository"])
+    source = dataclasses.replace(source, suite=source.suite or host_facts.release)
+    return {**file, "content": apt_sources.format_file([source], file["path"], host_facts.apt_entries)}
 
 
 class ActionModule(ReportingAction):
@@ -153,12 +163,9 @@ class ActionModule(ReportingAction):
         # The observing tasks set `check_mode: false`, so the task's own mode is no indication.
         if self._is_read_only or task_vars["ansible_check_mode"] or ansible_compat.is_play_in_check_mode(self):
             return self._inspect_without_redis_py(args, task_vars)
-        # Otherwise Ubuntu's needrestart could restart a server whose libraries were upgraded earlier.
-        ansible_compat.add_task_environment(self, {"NEEDRESTART_SUSPEND": "1"})
         # The package lists are usually current enough, and an update fails if any repository is unavailable.
         for update_cache in (False, True):
-            options = {"install_recommends": False, "update_cache": update_cache, "lock_timeout": 600}
-            apt = self._execute_module("ansible.legacy.apt", {"name": "python3-redis", **options}, task_vars=task_vars)
+            apt = packages.install(self, {"name": "python3-redis", "update_cache": update_cache}, task_vars)
             result = self._inspect_redis(args, task_vars)
             if not result.get("needs_redis_py"):
                 return {**result, "changed": True, "steps": ["[REDIS_LIBRARY_INSTALL] install python3-redis"]}
@@ -178,7 +185,7 @@ class ActionModule(ReportingAction):
         self, files: Iterable[Variables], host_facts: facts.Facts, task_vars: Variables
     ) -> list[str]:
         """Render the desired APT `files` for the host's OS release, and return the paths that differ on the host."""
-        files = [{**file, "vars": {**file.get("vars", {}), "release": host_facts.release}} for file in files]
+        files = [_format_apt_sources(file, host_facts) for file in files]
         return [
             file["path"]
             for file in render_file_templates(self, task_vars, files, "redis")

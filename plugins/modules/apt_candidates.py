@@ -41,6 +41,10 @@ options:
         elements: str
         default: []
       variable: {description: The inventory variable to name in errors., type: str, default: ''}
+  path:
+    description: The file that will list the repositories, except those that another file lists already.
+    type: str
+    required: true
   packages:
     description: The required packages.
     type: list
@@ -58,12 +62,13 @@ EXAMPLES = r"""
 - name: Check that the repository provides Citus
   cistern.core.apt_candidates:
     sources: "{{ repositories }}"
+    path: /etc/apt/sources.list.d/cistern-citus.sources
     packages: [{name: postgresql-15-citus-13.2, version: 13.2.1, suggest_prefix: postgresql-15-citus}]
 """
 RETURN = r"""
 install: {description: "The newest matching version of each package, as C(name=version).", type: list, returned: always}
 steps: {description: A message for each package version that is not installed yet., type: list, returned: always}
-key_files: {description: The signing keys as entries for M(cistern.core.managed_files)., type: list, returned: always}
+files: {description: The signing keys and O(path) for M(cistern.core.managed_files)., type: list, returned: always}
 """
 
 OPTIONS = Query

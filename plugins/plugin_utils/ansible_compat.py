@@ -148,6 +148,19 @@ def remove_unrequested_traceback(result: TaskData) -> TaskData:
     return {key: value for key, value in result.items() if key != "exception"}
 
 
+def describe_module_crash(result: Variables) -> str:
+    """Return the last error of a module that has ended without a result of its own, or "" for any other failure."""
+    if not result.get("failed"):
+        return ""
+    if "module_stdout" not in result:
+        # From 2.19, Ansible's wrapper returns an exception as an object, without `msg`.
+        event = None if result.get("msg") else getattr(result.get("exception"), "event", None)
+        return (event.msg or "an exception without a message") if event else ""
+    # A traceback ends with its exception. With a terminal, SSH merges both streams.
+    output = f"{result['module_stdout']}\n{result.get('module_stderr', '')}"
+    return "".join(re.findall(r"^[\w.]+(?:Error|Exception)\b.*", output, re.MULTILINE)[-1:]).strip()
+
+
 def unpack_callback_result(result: Any) -> tuple[str, Variables]:
     """Return the host's name and the task's result from the argument of a callback."""
     return (result.host.get_name(), result.result) if HAS_DATA_TAGGING else (result._host.get_name(), result._result)

@@ -35,7 +35,7 @@ CONNECT_TIMEOUT = 15
 CONNECT_ATTEMPTS = 2
 HOST_POSTGRESQL = "15"
 # The releases whose hosts use their own PostgreSQL version instead.
-POSTGRESQL_BY_SUITE = {"trixie": "17"}
+POSTGRESQL_BY_SUITE = {"trixie": "17", "forky": "18", "resolute": "18"}
 # apt's errors for an HTTP error status, and for a release that the repository lacks.
 REFUSAL = re.compile(r"Failed to fetch \S+ +[45]\d\d .*|The repository .* does not have a Release file\.")
 

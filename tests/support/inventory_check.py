@@ -28,7 +28,7 @@ from example_passwords import VAULT_PASSWORD
 
 ROOT = Path(__file__).resolve().parents[2]
 VAULT_SECRETS = [("default", VaultSecret(VAULT_PASSWORD.encode()))]
-SUITES = ("", "bullseye", "bookworm", "trixie", "jammy", "noble")
+SUITES = ("", "bullseye", "bookworm", "trixie", "jammy", "noble", "resolute")
 LAB_ADDRESS = re.compile(r"\b10\.213\.\d+\.\d+")
 
 

@@ -55,6 +55,8 @@ def run_module(name, arguments, check=False):
         os.umask(umask)
     result = {**json.loads(output.getvalue().splitlines()[-1]), "warnings": warnings}
     result.pop("invocation", None)
+    # From ansible-core 2.22, this tells the controller which values to mask. It is not part of the task's result.
+    result.pop("_ansible_new_secrets", None)
     if result.get("failed"):
         raise ModuleFailed(result)
     return result

@@ -19,7 +19,7 @@ MAX_FAILURE_LINES = 12
 # These files affect only the stages that list them in `inputs`. Every other file affects all stages.
 SEPARATE = re.compile(
     r".*\.md$|mkdocs\.yml$|(docs|changelogs|bench|\.github)/"
-    r"|tests/(alerts|changes|clients|collection|conformance|drill|integration|unit|vm|workstation)/"
+    r"|tests/(alerts|changes|clients|collection|conformance|drill|integration|pythons|unit|vm|workstation)/"
     r"|(molecule|tests/scenarios)/(?!shared/)[^/]+/"
 )
 # A whole string, unlike a mention in a comment.

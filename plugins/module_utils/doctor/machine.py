@@ -22,6 +22,8 @@ FIREWALLS = ("ufw", "firewalld", "nftables", "cistern-firewall")
 AUXILIARY_UNITS = ("cistern-cache-*", "cistern-*-backup*", "cistern-certificates.*", *exporters.UNITS)
 # The control group of a server or proxy. Redis and Sentinel have their own checks for a frozen process.
 SERVER_CGROUP = r"/((?:patroni@|postgresql@|cistern-pgbouncer-|cistern-etcd|cistern-\w+-proxy)[\w.-]*\.service)$"
+# Services without an inspection of their own.
+PROXIES_AND_ETCD = ("cistern-*-proxy.service", "cistern-pgbouncer-*.service", "cistern-etcd.service")
 # From <sys/timex.h>: the clock is not synchronized.
 STA_UNSYNC = 0x40
 OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
@@ -79,9 +81,12 @@ class MachineState:
     unrotated: dict[str, str] = field(default_factory=dict)
     # {unit: the IDs of its processes that a signal has stopped}
     frozen: dict[str, list[int]] = field(default_factory=dict)
+    # {unit: the file that an upgrade has replaced since it started}, for PROXIES_AND_ETCD.
+    replaced: dict[str, str] = field(default_factory=dict)
 
 
 def collect_machine_state(directories: Iterable[str], logs: Iterable[str] = ()) -> MachineState:
+    running = systemd.read_unit_states(systemd.list_units("running", *PROXIES_AND_ETCD))
     return MachineState(
         container=kernel.is_container(),
         memory=read_memory(),
@@ -96,6 +101,7 @@ def collect_machine_state(directories: Iterable[str], logs: Iterable[str] = ()) 
         failed_units=systemd.read_failures(*AUXILIARY_UNITS),
         unrotated=logrotate.explain_unrotated(filter(fs.lexists, logs)),
         frozen=find_frozen_processes(),
+        replaced={unit: state.replaced for unit, state in running.items() if state.replaced},
     )
 
 

@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 
-from . import files, fs, kernel, memory, packages
+from . import apt_sources, files, fs, kernel, memory, packages
 from .claims.observe import Usage, observe_usage
 from .claims.spec import Claims
 from .dependents import Dependent, list_dependents
@@ -51,13 +51,15 @@ class Facts:
     offered: str = ""
     # The reason why check mode cannot determine the versions of missing packages, or "".
     versions_unknown_reason: str = ""
+    # The repositories that APT lists, if one of the requested files is a list of repositories.
+    apt_entries: list[apt_sources.Entry] = field(default_factory=list)
     # None without claims.
     usage: Usage | None = None
     # {unit: limit} for the running services that may use less than memory_mb.
     unit_memory_mb: dict[str, int] = field(default_factory=dict)
 
 
-def gather_host_facts(names: Sequence[str], paths: Iterable[str], claims: Claims | None = None) -> Facts:
+def gather_host_facts(names: Sequence[str], paths: Sequence[str], claims: Claims | None = None) -> Facts:
     """Gather this host's OS release and hardware, and the state of the given packages (`names`), files and claims."""
     release = _read_os_release()
     installed = packages.query_installed_packages(names)
@@ -77,6 +79,7 @@ def gather_host_facts(names: Sequence[str], paths: Iterable[str], claims: Claims
         dependents=list_dependents(),
         offered=offered,
         versions_unknown_reason=reason,
+        apt_entries=apt_sources.list_entries() if any(path.endswith(".sources") for path in paths) else [],
         usage=observe_usage(claims) if claims else None,
     )
 

@@ -133,7 +133,9 @@ def run_main(main: Callable[[], object]) -> None:
         main()
     except Exception as error:
         if AnsibleModule.current is None:
-            raise
+            # Ansible would report only the exception's text, which can be empty.
+            frame = traceback.extract_tb(error.__traceback__)[-1]
+            raise RuntimeError(f"{error!r} in {os.path.basename(frame.filename)}:{frame.lineno}") from error
         unexpected = Finding(
             "HOST_UNEXPECTED_ERROR",
             f"{type(error).__name__}: {error}",

@@ -95,11 +95,16 @@ class _Field(NamedTuple):
 def _list_fields(record_type: Any) -> dict[str, _Field]:
     found = {}
     for field in dataclasses.fields(record_type):
-        owner = next(base for base in record_type.__mro__ if field.name in vars(base).get("__annotations__", ()))
+        # Subclasses inherit the Field object, so the most distant class that has it has declared it.
+        owner = next(base for base in reversed(record_type.__mro__) if _has_field(base, field))
         hint = _evaluate(field.type, owner.__init__.__globals__) if isinstance(field.type, str) else field.type
         has_factory = field.default_factory is not dataclasses.MISSING
         found[field.name] = _Field(hint, field.default_factory() if has_factory else field.default)  # type: ignore[operator]
     return found
+
+
+def _has_field(record_type: type, field: dataclasses.Field[Any]) -> bool:
+    return dataclasses.is_dataclass(record_type) and field in dataclasses.fields(record_type)
 
 
 class _UnionRewriter(ast.NodeTransformer):

@@ -6,36 +6,19 @@ import os
 import re
 import subprocess
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import Annotated
+from dataclasses import dataclass, replace
 from urllib.error import HTTPError
 from urllib.parse import urljoin
 
-from . import fs
+from . import apt_sources, fs
+from .apt_sources import Source
 from .files import File
 from .findings import Finding
-from .records import NOT_SECRET
 
 # apt errors that indicate a wrong signing key.
 UNSIGNED = re.compile("NO_PUBKEY|not signed|BADSIG|EXPKEYSIG|REVKEYSIG|no keyring|unsupported")
 MAX_REDIRECTS = 10
 CA_BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
-
-
-@dataclass(frozen=True)
-class Source:
-    """A repository. The module apt_candidates documents the fields of these records."""
-
-    name: str
-    uri: str
-    suite: str
-    components: list[str]
-    key_path: Annotated[str, NOT_SECRET]
-    key: Annotated[str, NOT_SECRET] = ""
-    key_content: Annotated[str, NOT_SECRET] = ""
-    key_url: Annotated[str, NOT_SECRET] = ""
-    fingerprints: list[str] = field(default_factory=list)
-    variable: str = ""
 
 
 @dataclass(frozen=True)
@@ -49,13 +32,15 @@ class WantedPackage:
 class Query:
     sources: list[Source]
     packages: list[WantedPackage]
+    path: str
 
 
 @dataclass(frozen=True)
 class Candidates:
     # name=version
     install: list[str]
-    key_files: list[File]
+    # The signing keys, and then the sources that refer to them.
+    files: list[File]
     steps: list[str]
 
 
@@ -101,18 +86,13 @@ def download_package_lists(directory: str, sources: Sequence[Source], keys: Mapp
     """Download the APT package lists into `directory`, and return the apt options for querying those lists."""
     options = _prepare_lists(directory)
     fs.makedirs(f"{directory}/parts")
-    text = []
-    for source in sources:
-        key = f"{directory}/{source.name}.asc"
-        with fs.open(key, "w", encoding="utf-8", errors="surrogateescape") as file:
+    copies = [replace(source, key_path=f"{directory}/{source.name}.asc") for source in sources]
+    for source in copies:
+        with fs.open(source.key_path, "w", encoding="utf-8", errors="surrogateescape") as file:
             file.write(keys[source.name])
-        signers = " ".join([key, *source.fingerprints])
-        text.append(
-            f"Types: deb\nURIs: {source.uri}\nSuites: {source.suite}\n"
-            f"Components: {' '.join(source.components)}\nSigned-By: {signers}\n"
-        )
-    with fs.open(f"{directory}/parts/wanted.sources", "w", encoding="utf-8") as file:
-        file.write("\n".join(text))
+    path = f"{directory}/parts/wanted.sources"
+    with fs.open(path, "w", encoding="utf-8") as file:
+        file.write(apt_sources.format_file(copies, path))
     options += ["-o", "Dir::Etc::sourcelist=/dev/null", "-o", f"Dir::Etc::sourceparts={directory}/parts"]
     process = run_command("apt-get", *options, "-o", "Acquire::Retries=1", "--error-on=any", "update")
     if process.returncode:
@@ -218,6 +198,9 @@ def choose_version(
 
 def find_candidates(query: Query) -> Candidates:
     """Verify the repositories, and choose the version of each package. Raises Missing."""
+    listed = apt_sources.list_entries()
+    for conflict in apt_sources.find_conflicts(query.sources, query.path, listed):
+        raise Missing(conflict)
     keys = {source.name: fetch_signing_key(source) for source in query.sources}
     with fs.temporary_directory("cistern-apt-") as directory:
         options = download_package_lists(directory, query.sources, keys)
@@ -225,9 +208,11 @@ def find_candidates(query: Query) -> Candidates:
         host_options = download_host_lists(f"{directory}/host", others) if others else []
         install = [choose_version(options, package, query.sources, host_options) for package in query.packages]
     installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
+    contents = {source.key_path: keys[source.name] for source in query.sources}
+    contents[query.path] = apt_sources.format_file(query.sources, query.path, listed)
     return Candidates(
         install,
-        [File(source.key_path, "root", "root", "0644", keys[source.name]) for source in query.sources],
+        [File(path, "root", "root", "0644", content) for path, content in contents.items()],
         [
             str(Finding.step("APT_INSTALL", f"install {each.replace('=', ' ')}"))
             for each in install

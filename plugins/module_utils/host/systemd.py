@@ -214,9 +214,15 @@ def read_journal_tail(unit: str) -> str:
 
 def list_failed_units(*patterns: str) -> list[str]:
     """Return the failed units that match any of these names or globs, including those whose file is removed."""
+    return list_units("failed", *patterns)
+
+
+def list_units(state: str, *patterns: str) -> list[str]:
+    """Return the units in a state, such as "running", that match any of these names or globs."""
     if not patterns:
         return []
-    listed = _call_systemctl("list-units", "--failed", "--plain", "--no-legend", "--full", "--", *patterns).stdout
+    options = (f"--state={state}", "--plain", "--no-legend", "--full")
+    listed = _call_systemctl("list-units", *options, "--", *patterns).stdout
     return [line.split()[0] for line in listed.splitlines() if line.strip()]
 
 

@@ -48,7 +48,7 @@ SUPPORTED_POSTGRESQL = {
     "12.0": range(14, 16),
     "12.1": range(14, 17),
     **dict.fromkeys(("13.0", "13.1", "13.2", "13.3", "13.4"), range(15, 18)),
-    "14.0": range(16, 19),
+    **dict.fromkeys(("14.0", "14.1", "14.2", "14.3"), range(16, 19)),
 }
 
 
@@ -230,7 +230,8 @@ def _validate_versions(node: Node) -> Iterator[Finding]:
     citus, postgresql = node.citus_version, node.postgresql_version
     supported = list_supported_postgresql_versions(citus)
     if supported and postgresql not in supported:
-        others = [each for each in ("12.1", "13.4", "14.0") if postgresql in map(str, SUPPORTED_POSTGRESQL[each])]
+        newest = {series.partition(".")[0]: series for series in SUPPORTED_POSTGRESQL}.values()
+        others = [each for each in newest if postgresql in map(str, SUPPORTED_POSTGRESQL[each])]
         alternative = f", or use citus_version {' or '.join(others)}" if others else ""
         yield Finding(
             "CITUS_POSTGRESQL_UNSUPPORTED",

@@ -16,8 +16,9 @@ from ansible import constants
 from ansible.plugins.action import ActionBase
 
 from ...module_utils.host import fs
-from ...module_utils.host.findings import strip_code
+from ...module_utils.host.findings import Finding, strip_code
 from ...module_utils.host.quoting import escape_unprintable
+from .. import ansible_compat
 from ..ansible_compat import TaskData, Unchecked, Variables, remove_unrequested_traceback, require_supported_ansible
 from .leases import LeaseLedger
 from .results import list_reported_notes
@@ -91,6 +92,40 @@ class Action(ActionBase):
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         return self._execute_module(module_args=args, task_vars=task_vars)
 
+    @property
+    def _may_print(self) -> bool:
+        """Lines would corrupt the output of a JSON callback."""
+        return "json" not in constants.DEFAULT_STDOUT_CALLBACK and not self._task.no_log
+
+    def announce(self, task_vars: Variables, text: str) -> None:
+        """Print a line about the host immediately, while its task is still running."""
+        if self._may_print:
+            self._display.display(escape_unprintable(f"{task_vars['inventory_hostname']}: {text}"))
+
+    def run_module(self, name: str, options: TaskData, task_vars: Variables) -> TaskData:
+        return self._execute_module(name, options, task_vars=task_vars)
+
+    def run_shell(self, command: str) -> TaskData:
+        """Run a command on the host, and return its `rc`, `stdout` and `stderr`."""
+        return self._low_level_execute_command(command)
+
+    def _execute_module(self, *args: Unchecked, **kwargs: Unchecked) -> TaskData:
+        """Add the cause and the Python version to the error of a module that could not report one itself."""
+        result = super()._execute_module(*args, **kwargs)
+        is_foreign = args and str(args[0]).startswith("ansible.")
+        if is_foreign or not (cause := ansible_compat.describe_module_crash(result)):
+            return result
+        variables = kwargs["task_vars"]
+        variables = variables.get("ansible_delegated_vars", {}).get(self._task.delegate_to, variables)
+        python = self._templar.template(variables.get("ansible_python_interpreter", "auto"))
+        if python.startswith("auto"):
+            facts = {**variables.get("ansible_facts", {}), **result.get("ansible_facts", {})}
+            python = facts.get("discovered_interpreter_python", "python3")
+        version = self.run_shell(f"{python} --version 2>&1")["stdout"].strip()
+        problem = f"the module could not run with {python} ({version}): {cause}"
+        remedy = "Check that ansible_python_interpreter is the system's Python, 3.9 or later. Otherwise, report a bug"
+        return {**result, "msg": str(Finding("HOST_MODULE_FAILED", problem, remedy))}
+
     def _low_level_execute_command(self, *args: object, **kwargs: object) -> TaskData:
         result = super()._low_level_execute_command(*args, **kwargs)
         return {**result, **{name: escape_module_output(result[name]) for name in ("stdout", "stderr")}}
@@ -116,16 +151,6 @@ class ReportingAction(Action):
             for line in format_task_result_lines(task_vars["inventory_hostname"], result):
                 self._display.display(line)
         return result
-
-    @property
-    def _may_print(self) -> bool:
-        """Lines would corrupt the output of a JSON callback."""
-        return "json" not in constants.DEFAULT_STDOUT_CALLBACK and not self._task.no_log
-
-    def announce(self, task_vars: Variables, text: str) -> None:
-        """Print a line about the host immediately, while its task is still running."""
-        if self._may_print:
-            self._display.display(escape_unprintable(f"{task_vars['inventory_hostname']}: {text}"))
 
     def describe_progress(self, task_vars: Variables) -> str:
         """Return the state of the running task as a phrase, or "" to print nothing. Called in a second thread."""

@@ -125,3 +125,15 @@ def _add_imported_files(files: Iterable[Path]) -> list[Path]:
                 *(base / f"{name}.py" for name in re.findall(r"(\w+)(?: as \w+)?", names)),
             ]
     return sorted(found)
+
+
+def build_needrestart_exclusion(name: str, *prefixes: str, absent: bool = False) -> FileTemplate:
+    """Describe the file that keeps needrestart from restarting the units whose names start with one of `prefixes`.
+
+    On Ubuntu, needrestart otherwise restarts a service after each update of a library, on all machines at once.
+    """
+    lines = ["# Written by Cistern. After an update of a library, cistern.core.doctor reports the pending restart."]
+    # Perl would interpolate a variable at "@".
+    lines += ["$nrconf{override_rc}{qr(^" + re.escape(each).replace("@", r"\@") + ")} = 0;" for each in prefixes]
+    path = f"/etc/needrestart/conf.d/cistern-{name}.conf"
+    return build_file_spec(path, content="\n".join(lines) + "\n", absent=absent)

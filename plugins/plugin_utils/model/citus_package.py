@@ -10,10 +10,11 @@ from dataclasses import dataclass
 from ...module_utils.citus.inspection.spec import SOURCES_FILE
 from ...module_utils.citus.server.spec import Upgrade
 from ...module_utils.host import versions
+from ...module_utils.host.apt_sources import Source
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.packages import Package
-from ...module_utils.host.repositories import Candidates, Query, Source, WantedPackage
+from ...module_utils.host.repositories import Candidates, Query, WantedPackage
 from ..citus import changes, high_availability
 from ..citus.observation import Packages
 from ..common import certificates, repositories
@@ -66,7 +67,7 @@ def find_downgrades(upgrades: Mapping[str, Upgrade]) -> list[str]:
 def list_packages(model: ClusterModel) -> Packages:
     node = model.node
     # postgresql-common has a logrotate rule, but only recommends logrotate.
-    names = [*node.server_packages, "python3-psycopg2", "python3-cryptography", "logrotate"]
+    names = [*node.server_packages, "python3-psycopg2", "python3-cryptography", "openssl", "logrotate"]
     # For HTTPS repositories, and for ss, which the doctor runs.
     names += ["ca-certificates", "iproute2"]
     if model.has_ha:
@@ -112,7 +113,7 @@ def build_apt_query(model: ClusterModel) -> Query:
         WantedPackage(name=postgresql, suggest_prefix="postgresql-"),
         WantedPackage(name=citus, suggest_prefix=node.citus_package_prefix, version=node.citus_version),
     ]
-    return Query([*map(attach_signing_key, _list_sources(model))], packages)
+    return Query([*map(attach_signing_key, _list_sources(model))], packages, SOURCES_FILE)
 
 
 def check_patroni_candidate(model: ClusterModel) -> Finding | None:
@@ -127,14 +128,12 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
     offered = model.results.get(Register.CITUS_OFFERED, Candidates)
     candidates, missing = offered.install if offered else [], packages.find_missing(installed)
     upgrades = find_upgrades(candidates, installed)
-    sources = {"sources": _list_sources(model)}
     return PackageChanges(
         missing=missing,
         is_server_missing=any(name in missing for name in packages.held),
         files=[
-            build_file_spec(SOURCES_FILE, template="etc/apt/sources.list.d/repository.sources.j2", vars=sources),
             build_file_spec(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
-            *(offered.key_files if offered else []),
+            *(offered.files if offered else []),
         ],
         install=[*candidates, *(name for name in missing if name not in packages.held)],
         wrongly_held=packages.find_apt_hold_mismatches(installed),

@@ -19,7 +19,7 @@ from ..citus.variables import is_private_directory
 from ..common.rendering import FileTemplate
 from ..common.results import Register
 from . import citus_certificates, citus_package, citus_pgbouncer, signing
-from .base import build_file_spec
+from .base import build_file_spec, build_needrestart_exclusion
 from .citus_backup import BackupModel
 from .citus_cluster import ClusterModel
 
@@ -125,11 +125,11 @@ class ServerModel(ClusterModel):
             self._describe_config_file(
                 "pg_ident.conf", "0640", common_names=quoted_names, mapped_roles=self.mapped_roles
             ),
-            build_file_spec(
-                f"/etc/needrestart/conf.d/cistern-citus-{node.cluster}.conf",
-                template="etc/needrestart/conf.d/cistern-citus.conf.j2",
-                vars={"has_patroni": self.has_ha},
-                absent=not node.package_hold,
+            build_needrestart_exclusion(
+                f"citus-{node.cluster}",
+                *dict.fromkeys((node.postgresql_unit, node.unit)),
+                node.pgbouncer_unit,
+                "cistern-citus-backup",
             ),
             build_file_spec(
                 f"/etc/systemd/system/{node.postgresql_unit}.d/cistern.conf",

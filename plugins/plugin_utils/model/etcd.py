@@ -17,16 +17,12 @@ from ..citus.spec import EtcdMember, Node
 from ..common.hostvars import HostVariables
 from ..common.results import Register
 from . import citus_certificates
-from .base import Model, build_file_spec
+from .base import Model, build_file_spec, build_needrestart_exclusion
 from .citus_certificates import Issuance
 from .signing import SigningRequest, read_signed_certificate
 
 # pg_ident.conf does not map this name, so a member's certificate cannot log in to PostgreSQL.
 COMMON_NAME = "cistern-etcd"
-NEEDRESTART = (
-    "# Written by Cistern (citus_ha). Cistern restarts the etcd members one at a time.\n"
-    "$nrconf{override_rc}{qr(^cistern-etcd\\.service$)} = 0;\n"
-)
 
 
 @dataclass(frozen=True)
@@ -97,7 +93,7 @@ class EtcdModel(Model):
             files=[
                 *(build_file_spec(path, content=content) for path, content in tls.bundles.items()),
                 build_file_spec(UNIT_FILE, template="etc/systemd/system/cistern-etcd.service.j2", vars=values),
-                build_file_spec("/etc/needrestart/conf.d/cistern-etcd.conf", content=NEEDRESTART),
+                build_needrestart_exclusion("etcd", "cistern-etcd.service"),
             ],
             tls=tls,
             confirm=[str(name).strip() for name in self.confirmations],

@@ -23,7 +23,7 @@ from ..common.rendering import FileTemplate
 from ..host.claims import claim_addresses
 from ..monitoring.spec import find_address, read_settings
 from .app_env import Client
-from .base import build_file_spec
+from .base import build_file_spec, build_needrestart_exclusion
 
 USER = "cistern-proxy"
 SYSUSERS = "/etc/sysusers.d/cistern-proxy.conf"
@@ -140,11 +140,12 @@ class Proxy(Client):
     def describe_units(self) -> UnitsSpec:
         """Return the systemd_units options that configure the proxy, or remove it. The user stays, like the package."""
         directory = self.directory
+        exclusion = build_needrestart_exclusion(f"{self.SERVICE}-proxy", self.unit, absent=not self.is_wanted)
         if not self.is_wanted:
             if not self.is_declared and self.is_declared_by_neighbor:
                 return UnitsSpec(files=[])
             return UnitsSpec(
-                files=[],
+                files=[exclusion],
                 units=[Unit(self.unit, absent=True)],
                 remove_unlisted=[f"{directory}/*", self.unit_file],
                 only_if_exists=self.unit_file,
@@ -157,6 +158,7 @@ class Proxy(Client):
             files=[
                 build_file_spec(directory, "0755"),
                 *files,
+                exclusion,
                 build_file_spec(self.unit_file, template="etc/systemd/system/cistern-proxy.service.j2", vars=values),
             ],
             units=[Unit(self.unit, [self.unit_file], reloads=[f"{directory}/*.crt", *(each.path for each in files)])],

@@ -49,6 +49,7 @@ CERTIFICATES = f"{UNITS}/cistern-certificates"
 SYSUSERS = "/etc/sysusers.d/cistern-exporter.conf"
 REDIS_PASSWORD = services.REDIS_PASSWORD.path
 REDIS_WRAPPER = f"{LIBRARY}/redis-exporter-passwords"
+POSTGRES_WRAPPER = "/usr/local/lib/cistern/postgres-exporter"
 CITUS_QUERIES = "/etc/cistern/postgres-exporter-citus.yml"
 CITUS_HA_QUERIES = "/etc/cistern/postgres-exporter-citus-ha.yml"
 CITUS_CA = "/etc/prometheus/citus-ca.crt"
@@ -142,7 +143,9 @@ def describe_removal(removal: Removal) -> UnitsSpec:
 REDIS_EXPORTER_REMOVAL = Removal(
     [REDIS_EXPORTER], [REDIS_WRAPPER, REDIS_PASSWORD, _format_drop_in_path(REDIS_EXPORTER)]
 )
-POSTGRES_EXPORTER_REMOVAL = Removal([POSTGRES_EXPORTER], [CITUS_QUERIES, _format_drop_in_path(POSTGRES_EXPORTER)])
+POSTGRES_EXPORTER_REMOVAL = Removal(
+    [POSTGRES_EXPORTER], [CITUS_QUERIES, POSTGRES_WRAPPER, _format_drop_in_path(POSTGRES_EXPORTER)]
+)
 CERTIFICATE_METRICS_REMOVAL = Removal(
     ["cistern-certificates.timer"],
     [
@@ -330,13 +333,15 @@ class Monitoring(Model):
         return [_build_static_file_spec(REDIS_WRAPPER, "0755"), drop_in], [unit]
 
     def _describe_postgres_exporter(self) -> Component:
-        drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, self.machine.listen.postgresql, [CITUS_QUERIES])
+        paths = [CITUS_QUERIES, POSTGRES_WRAPPER]
+        drop_in, unit = self._describe_exporter(POSTGRES_EXPORTER, self.machine.listen.postgresql, paths)
         queries, server = _build_static_file_spec(CITUS_QUERIES), self.machine.postgresql
         if server and server.group is not None:
             # The exporter reads only one file.
             sources = (role_files.ROLES / f"monitoring/files{path}" for path in (CITUS_QUERIES, CITUS_HA_QUERIES))
             queries = build_file_spec(CITUS_QUERIES, content="".join(each.read_text("utf-8") for each in sources))
-        return [build_file_spec("/etc/cistern", "0755"), queries, drop_in], [unit]
+        wrapper = _build_static_file_spec(POSTGRES_WRAPPER, "0755")
+        return [build_file_spec("/etc/cistern", "0755"), queries, wrapper, drop_in], [unit]
 
     def _list_citus_ca_files(self) -> list[FileTemplate]:
         content = read_citus_cas(self.inventory)

@@ -4,16 +4,15 @@ from __future__ import annotations
 
 import dataclasses
 import os.path
-import re
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from ...module_utils.host.apt_sources import Source
 from ...module_utils.host.certificate import Certificate, CertificateState
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import strip_code
-from ...module_utils.host.repositories import Source
 from ...module_utils.redis import acl, flavors, modes, source_spec, topology
 from ...module_utils.redis.cluster.spec import ClusterSpec
 from ...module_utils.redis.inspection.spec import RedisObservation
@@ -32,9 +31,10 @@ from ..redis.module_args import UnrenderedInstance
 from ..redis.result import CheckResult, MachineSettings, Selection
 from ..redis.spec import Host, Instance
 from . import signing
-from .base import Model, build_file_spec, build_python_package_file_specs
+from .base import Model, build_file_spec, build_needrestart_exclusion, build_python_package_file_specs
 from .signing import NamedAuthority, SigningRequest
 
+APT_SOURCES = "/etc/apt/sources.list.d/cistern-redis.sources"
 APT_KEY = "/etc/apt/keyrings/cistern-redis.asc"
 IMAGE_PRESET = "/etc/systemd/system-preset/00-cistern-redis-image.preset"
 # tasks/configure.yml must name the same template, or each inspection would report a difference.
@@ -73,8 +73,7 @@ class PackageTasks:
     # None for the distribution's packages.
     source: Source | None
     files: list[FileTemplate]
-    # A regular expression that matches a file of APT sources that lists the repository, or "".
-    source_pattern: str
+    sources_file: str
     # Whether the repository, its key or the version pin differs.
     changes_repository: bool
     disables_default_instance: bool
@@ -332,37 +331,30 @@ class RedisHost(Model):
 
     @property
     def apt_files(self) -> list[FileTemplate]:
-        """The APT version pin, the APT source, and a locally stored signing key."""
-        files = [
-            build_file_spec(
-                "/etc/apt/preferences.d/cistern-redis.pref",
-                template="etc/apt/preferences.d/redis.pref.j2",
-                absent=self.spec.version == "",
-            ),
-            build_file_spec(
-                "/etc/apt/sources.list.d/cistern-redis.sources",
-                template="etc/apt/sources.list.d/redis.sources.j2",
-                # The action observe replaces `release` with the one that the host has just reported.
-                vars={"repository": self.describe_source(""), "release": self.observed.facts.release},
-                absent=not self.repository,
-            ),
-        ]
-        if not self.repository:
-            files.append(build_file_spec(APT_KEY, absent=True))
-        elif not self.key_url:
-            files.append(build_file_spec(APT_KEY, source=self.repository.key))
-        return files
+        """The APT version pin, and the removal of an unused repository. apt_candidates supplies a used one's files."""
+        pin = build_file_spec(
+            "/etc/apt/preferences.d/cistern-redis.pref",
+            template="etc/apt/preferences.d/redis.pref.j2",
+            absent=self.spec.version == "",
+        )
+        unused = () if self.repository else (APT_SOURCES, APT_KEY)
+        return [pin, *(build_file_spec(path, absent=True) for path in unused)]
 
     @property
     def files_to_inspect(self) -> list[FileTemplate]:
-        return self.apt_files + ([build_file_spec(APT_KEY)] if self.key_url else [])
+        if not self.repository:
+            return self.apt_files
+        key = build_file_spec(APT_KEY, source="" if self.key_url else self.repository.key)
+        # The action observe formats this file, because it depends on the host's release and its other sources.
+        return [*self.apt_files, key, build_file_spec(APT_SOURCES, vars={"repository": self.describe_source("")})]
 
     @property
     def upgrade_exclusion_files(self) -> list[FileTemplate]:
         """The files that exclude Redis from unattended upgrades and from restarts by needrestart."""
+        path = "etc/apt/apt.conf.d/60cistern-redis"
         return [
-            build_file_spec(f"/{path}", template=f"{path}.j2", absent=self.spec.unattended_upgrades)
-            for path in ("etc/apt/apt.conf.d/60cistern-redis", "etc/needrestart/conf.d/cistern-redis.conf")
+            build_file_spec(f"/{path}", template=f"{path}.j2", absent=self.spec.unattended_upgrades),
+            build_needrestart_exclusion("redis", f"{self.flavor.name}-", "cistern-redis-backup"),
         ]
 
     @property
@@ -391,15 +383,11 @@ class RedisHost(Model):
             has_current_lists=facts.versions_unknown_reason == "" and not source,
             source=source,
             files=self.apt_files,
-            source_pattern=_build_source_pattern(source) if source else "",
+            sources_file=APT_SOURCES,
             changes_repository=bool(observed.differing_files),
             disables_default_instance=server in missing and server not in facts.packages and not self.machine.unnamed,
             needs_more_tasks=bool(warns_of_versions or is_pinned or wrongly_held or not self.machine.unnamed),
         )
-
-
-def _build_source_pattern(source: Source) -> str:
-    return rf"(?ms)\A(?=.*^[^#\n]*{re.escape(source.uri.rstrip('/'))}/?\s)(?=.*\s{re.escape(source.suite)}\s)"
 
 
 class RedisInstance(RedisHost):

@@ -116,6 +116,8 @@ class PostgresqlTarget:
     patroni: str = ""
     # 0 without PgBouncer.
     pool_size: int = 0
+    # The major version.
+    version: str = ""
 
 
 @dataclass(frozen=True)
@@ -292,7 +294,16 @@ def _describe_node(node: Node) -> PostgresqlTarget:
     if pooler := node.pgbouncer:
         total = parse_integer_or_default(pooler.settings.get("max_db_connections"), pooler.capacity)
         pool_size = min(pooler.pool_size, total)
-    return PostgresqlTarget(node.port, node.database, bool(node.backup), node.group, is_synchronous, patroni, pool_size)
+    return PostgresqlTarget(
+        port=node.port,
+        database=node.database,
+        has_backup=bool(node.backup),
+        group=node.group,
+        is_synchronous=is_synchronous,
+        patroni=patroni,
+        pool_size=pool_size,
+        version=node.postgresql_version,
+    )
 
 
 def _describe_deployment(deployment: DeploymentSpec, are_sentinels_scraped: bool) -> ExpectedDeployment:

@@ -32,12 +32,10 @@
   when: __app_env_certificate.renewal_reason != ''
 
 - name: Install the packages for key generation
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: [openssl, python3-cryptography]
-    install_recommends: false
     update_cache: true
     cache_valid_time: 3600
-    lock_timeout: 600
   when: __app_env_certificate.renewal_reason != '' and not ansible_check_mode
 
 - name: Issue the client certificate

@@ -100,12 +100,10 @@
   when: __app_env_written.restart_marker != '' and __app_env_restarted is not failed
 
 - name: Install the Python libraries that doctor.yml needs
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __app_env_written.missing_packages }}"
-    install_recommends: false
     update_cache: true
     cache_valid_time: 3600
-    lock_timeout: 600
   register: __app_env_libraries_installed
   # The application does not need them, so a failure must not interrupt a password rotation. The doctor warns instead.
   ignore_errors: true

@@ -1,13 +1,11 @@
 ---
 - name: Install the Python libraries
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __cache_installed.missing }}"
     state: present
-    install_recommends: false
     update_cache: true
     # Package lists up to an hour old are sufficient if they contain the packages.
     cache_valid_time: "{{ 3600 if __cache_installed.versions_unknown_reason == '' else 0 }}"
-    lock_timeout: 600
   when: __cache_installed.missing != [] and (not ansible_check_mode or __cache_installed.versions_unknown_reason == '')
 
 - name: Warn that package versions are unknown in check mode

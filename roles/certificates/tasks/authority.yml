@@ -17,8 +17,9 @@
 - name: Certificates | Generate the CA's private key
   community.crypto.openssl_privatekey:
     path: "{{ certificates_authority.dir }}/ca.key"
-    type: ECC
-    curve: secp256r1
+    # An elliptic curve would fail with Ubuntu 26.04's Python libraries; see certificate.yml. A CA's key is not used in handshakes.
+    type: RSA
+    size: 3072
     passphrase: "{{ certificates_authority.passphrase or omit }}"
     # A key without ca.crt may be the only copy of the operator's own CA key.
     cipher: "{{ 'auto' if __certificates_encrypts_ca else omit }}"  # required by community.crypto 2.17

@@ -41,15 +41,13 @@
     group: root
     mode: '0755'
 
+# Older releases of community.crypto find no elliptic curve in cryptography 46.0.5, which Ubuntu 26.04 has (community.crypto#981).
+# OpenSSL creates the file with the mode 0600.
 - name: Certificates | Generate a private key
-  community.crypto.openssl_privatekey:
-    path: "{{ certificates_server.key }}.new"
-    type: ECC
-    curve: secp256r1
-    force: true
-    owner: "{{ certificates_server.owner }}"
-    group: "{{ certificates_server.owner }}"
-    mode: '0600'
+  ansible.builtin.command:
+    argv: [openssl, genpkey, -algorithm, EC, -pkeyopt, 'ec_paramgen_curve:P-256', -out, "{{ certificates_server.key }}.new"]
+    expand_argument_vars: false
+  changed_when: true
 
 - name: Certificates | Create the certificate signing request
   community.crypto.openssl_csr_pipe:

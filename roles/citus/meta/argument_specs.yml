@@ -70,8 +70,7 @@ argument_specs:
         options: *repository
       citus_package_hold:
         description:
-          - Whether to hold the PostgreSQL and Citus packages, so that only C(cistern.core.citus_upgrade) upgrades them. It also prevents
-            C(needrestart) from restarting a node after a library upgrade.
+          - Whether to hold the PostgreSQL and Citus packages, so that only C(cistern.core.citus_upgrade) upgrades them.
           - B(On change:) live.
         type: bool
         default: true

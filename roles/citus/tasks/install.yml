@@ -1,15 +1,14 @@
 ---
 - name: Install the CA certificates that HTTPS repositories need
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: ca-certificates
     update_cache: true
-    lock_timeout: 600
-    install_recommends: false
   when: "'ca-certificates' in __citus_packages.missing and not ansible_check_mode"
 
 - name: Check that the repositories provide the requested versions
   cistern.core.apt_candidates:
     sources: "{{ __citus_apt_query.sources }}"
+    path: "{{ __citus_apt_query.path }}"
     packages: "{{ __citus_apt_query.packages }}"
   register: __citus_offered
   check_mode: false
@@ -29,13 +28,10 @@
   when: __citus_packages.is_server_missing
 
 - name: "Install the packages of Citus {{ citus_version }}"
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __citus_packages.install }}"
     state: present
     update_cache: true
-    # unattended-upgrades can hold the lock for several minutes.
-    lock_timeout: 600
-    install_recommends: false
   # In check mode, APT may not have the repositories or their package lists yet.
   when: __citus_packages.missing != [] and not ansible_check_mode
 
@@ -49,11 +45,7 @@
   ansible.builtin.import_tasks: inspect_node.yml
 
 - name: Set or remove the apt hold on the packages
-  ansible.builtin.dpkg_selections:
-    name: "{{ __citus_held }}"
+  cistern.core.apt:
+    name: "{{ __citus_packages.wrongly_held }}"
     selection: "{{ __citus_packages.selection }}"
-  loop: "{{ __citus_packages.wrongly_held }}"
-  loop_control:
-    loop_var: __citus_held
-  # Nodes on one machine share dpkg's lock, and this module does not wait for it.
-  throttle: 1
+  when: __citus_packages.wrongly_held != []

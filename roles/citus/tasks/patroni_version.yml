@@ -2,6 +2,7 @@
 - name: Look up the Patroni version that APT would install
   cistern.core.apt_candidates:
     sources: "{{ __citus_apt_query.sources }}"
+    path: "{{ __citus_apt_query.path }}"
     packages: [{name: patroni, suggest_prefix: patroni}]
   register: __citus_patroni_offered
   check_mode: false

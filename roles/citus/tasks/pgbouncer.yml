@@ -24,12 +24,9 @@
   when: __citus_pgbouncer_configured.missing != [] and not ansible_check_mode
 
 - name: Install PgBouncer without starting the package's default instance
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __citus_pgbouncer_configured.missing }}"
-    install_recommends: false
     update_cache: true
-    lock_timeout: 600
-  environment: {SYSTEMD_OFFLINE: "1"}
   when: __citus_pgbouncer_configured.missing != [] and (not ansible_check_mode or __citus_pgbouncer_configured.versions_unknown_reason == '')
 
 - name: Remove the temporary systemd preset

@@ -8,11 +8,9 @@
   register: __citus_pgbackrest
 
 - name: Install pgBackRest
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: pgbackrest
     update_cache: true
-    lock_timeout: 600
-    install_recommends: false
   when: not __citus_pgbackrest.stat.exists and not ansible_check_mode
 
 - name: Install the restore service

@@ -18,13 +18,9 @@
       when: __etcd_state.needs_package and not ansible_check_mode
 
     - name: Install etcd without starting the package's instance
-      ansible.builtin.apt:
-        name: [etcd-server, python3-cryptography]
+      cistern.core.apt:
+        name: [etcd-server, openssl, python3-cryptography]
         update_cache: true
-        lock_timeout: 600
-        install_recommends: false
-      # That instance has no authentication.
-      environment: {SYSTEMD_OFFLINE: "1"}
       # In check mode, a new machine may have no package lists.
       when: (__etcd_state.needs_package or __etcd_state.needs_signature) and not ansible_check_mode
 

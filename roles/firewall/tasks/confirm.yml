@@ -1,14 +1,10 @@
 ---
 - name: Install nftables without starting its service
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __firewall_applied.missing }}"
     update_cache: true
     # Reuse recent package lists if they contain the package.
     cache_valid_time: "{{ 3600 if __firewall_applied.versions_unknown_reason == '' else 0 }}"
-    lock_timeout: 600
-    install_recommends: false
-  # nftables.service would flush the existing rules.
-  environment: {SYSTEMD_OFFLINE: "1"}
   when: __firewall_applied.missing != [] and (not ansible_check_mode or __firewall_applied.versions_unknown_reason == '')
 
 - name: Load the rules after installing nftables

@@ -17,15 +17,11 @@
   when: not ansible_check_mode
 
 - name: Install the packages without starting their services
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __monitoring_packages }}"
     update_cache: true
     # Reuse recent package lists if they contain the packages.
     cache_valid_time: "{{ 3600 if __monitoring_configured.versions_unknown_reason == '' else 0 }}"
-    lock_timeout: 600
-    install_recommends: false
-  # The packaged configuration listens on every address.
-  environment: {SYSTEMD_OFFLINE: "1"}
   when: not ansible_check_mode or __monitoring_configured.versions_unknown_reason == ''
 
 - name: Remove the temporary systemd preset

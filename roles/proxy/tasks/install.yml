@@ -19,12 +19,9 @@
   when: "'haproxy' in __proxy_prepared.missing and not ansible_check_mode"
 
 - name: Install the packages without starting the package's HAProxy service
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __proxy_prepared.missing }}"
     update_cache: true
-    lock_timeout: 600
-    install_recommends: false
-  environment: {SYSTEMD_OFFLINE: "1"}
   # In check mode, a new machine may have no package lists.
   when: __proxy_prepared.missing != [] and not ansible_check_mode
 

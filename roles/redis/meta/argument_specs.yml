@@ -284,7 +284,7 @@ argument_specs:
             default: present
       redis_unattended_upgrades:
         description:
-          - Whether C(unattended-upgrades) and C(needrestart) may upgrade and restart Redis. If false, upgrades are manual, and
+          - Whether C(unattended-upgrades) may upgrade and restart Redis. If false, upgrades are manual, and
             C(cistern.core.doctor) reports pending ones.
           - B(On change:) live.
         type: bool

@@ -22,13 +22,11 @@
   when: __redis_backup_installed.missing != []
   block:
     - name: Install the backup packages
-      ansible.builtin.apt:
+      cistern.core.apt:
         name: "{{ __redis_backup_installed.missing }}"
         state: present
-        install_recommends: false
         update_cache: true
         cache_valid_time: "{{ 3600 if __redis_backup_installed.versions_unknown_reason == '' else 0 }}"
-        lock_timeout: 600
       when: not ansible_check_mode or __redis_backup_installed.versions_unknown_reason == ''
 
     - name: Warn that package versions are unknown in check mode

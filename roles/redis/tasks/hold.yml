@@ -9,9 +9,7 @@
   when: __redis_apt.is_pinned and not ansible_check_mode
 
 - name: Set or remove the apt hold on the packages
-  ansible.builtin.dpkg_selections:
-    name: "{{ __redis_package }}"
+  cistern.core.apt:
+    name: "{{ __redis_apt.wrongly_held }}"
     selection: "{{ 'hold' if redis_package_hold | bool else 'install' }}"
-  loop: "{{ __redis_apt.wrongly_held }}"
-  loop_control:
-    loop_var: __redis_package
+  when: __redis_apt.wrongly_held != []

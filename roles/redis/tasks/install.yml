@@ -3,15 +3,12 @@
 # One instance does so for its machine. After an upgrade, a rolling restart starts the new version.
 
 - name: Install the Redis packages
-  ansible.builtin.apt:
+  cistern.core.apt:
     name: "{{ __redis_apt.missing }}"
     # "present" would ignore a changed pin.
     state: "{{ 'latest' if redis_version else 'present' }}"
     update_cache: true
     cache_valid_time: "{{ 3600 if __redis_apt.has_current_lists else 0 }}"
-    # Unattended upgrades hold the lock for several minutes.
-    lock_timeout: 600
-    install_recommends: false
     allow_change_held_packages: true
     # The packaged configuration has no password, so a systemd preset keeps new units disabled while dpkg runs.
     # A package applies presets only at its first installation, which leaves existing servers alone.
@@ -19,6 +16,4 @@
   vars:
     __redis_preset: /run/systemd/system-preset/00-cistern-redis.preset
     __redis_write_preset: "mkdir -p {{ __redis_preset | dirname }} && echo 'disable {{ redis_flavor }}-*' > {{ __redis_preset }}"
-  # The server must not start with the package's default configuration.
-  environment: {SYSTEMD_OFFLINE: "1"}
   when: __redis_apt.missing != [] and (not ansible_check_mode or __redis_apt.unknown_reason == '')

@@ -6,6 +6,6 @@ galaxy_info:
   license: Apache-2.0
   min_ansible_version: '2.16'
   platforms:
-    - {name: Ubuntu, versions: [jammy, noble]}
+    - {name: Ubuntu, versions: [jammy, noble, resolute]}
     - {name: Debian, versions: [bullseye, bookworm, trixie]}
 dependencies: []

@@ -1,6 +1,5 @@
 """The tasks that create a CA on the controller and sign with it."""
 
-import copy
 import json
 import os
 import shutil
@@ -162,10 +161,8 @@ def test_vaulted_ca_key_signs_without_being_written_to_disk(pem, tmp_path):
         "certificates_server": server,
     }
     # Creating the key directory needs root.
-    tasks = copy.deepcopy(role_files.read_role_file("certificates", "tasks/certificate.yml"))
+    tasks = role_files.read_role_file("certificates", "tasks/certificate.yml")
     tasks = [task for task in tasks if "ansible.builtin.file" not in task]
-    for task in tasks:
-        task.get("community.crypto.openssl_privatekey", {}).pop("group", None)
     save = {"copy": {"content": "{{ __certificates_signed | to_json }}", "dest": f"{tmp_path}/signed.json"}}
     play = {"hosts": "localhost", "gather_facts": False, "vars": variables, "tasks": [*tasks, save]}
     play["vars_files"] = ["vault.yml", f"{ROOT}/roles/certificates/vars/main.yml"]

@@ -29,7 +29,6 @@ systemctl daemon-reload && systemctl restart {unit}
 # Run unattended-upgrades and needrestart against the test repository, with the package holds released.
 UNATTENDED_UPGRADE = """
 export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
-apt-get install -qy --no-install-recommends needrestart unattended-upgrades
 cat > /etc/apt/apt.conf.d/99night << END
 #clear Unattended-Upgrade::Origins-Pattern;
 Unattended-Upgrade::Origins-Pattern { "site=127.0.0.1"; };
@@ -108,16 +107,21 @@ def test_upgrade_restarts_instances_and_keeps_keys(all_instances, machine, playb
         assert instance.redis().dbsize() == KEYS
 
 
-def test_refuses_to_add_the_repository_next_to_the_operators_entry(machine, playbook, vendor):
+def test_reuses_the_operators_entry_for_the_repository(machine, playbook, vendor):
     path = "/etc/apt/sources.list.d/redis.list"
-    entry = "deb [signed-by=/etc/apt/keyrings/redis.asc] https://packages.redis.io/deb bookworm main"
-    machine.run(f"install -m 0644 /root/archive.gpg /etc/apt/keyrings/redis.asc && echo '{entry}' > {path}")
+    entry = "deb [signed-by=/etc/apt/keyrings/redis.asc] https://packages.redis.io/deb bookworm"
+    machine.run(f"install -m 0644 /root/archive.gpg /etc/apt/keyrings/redis.asc && echo '{entry} other' > {path}")
+    variables = {**vendor, "redis_version": NEW}
     try:
-        run = playbook.run(vendor, fails=True)
+        run = playbook.run(variables, fails=True)
         assert Message("APT_SOURCE_DUPLICATE", path) in run.messages, run.output
-        machine.run("apt-cache policy redis-server")
+        machine.run(f"apt-cache policy redis-server && echo '{entry} main' > {path}")
+        playbook.run(variables)
+        assert playbook.run(variables).changed == 0
+        assert "packages.redis.io" in machine.run("apt-get update -q --error-on=any && apt-cache policy redis-server")
     finally:
         machine.run(f"rm {path}")
+        playbook.run({"redis_version": NEW})
 
 
 def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machine, playbook, vendor):

@@ -110,7 +110,7 @@ def test_packages_have_the_declared_version_and_apt_hold_state(node):
     # Evaluate the file as needrestart does.
     perl_script = "our %nrconf; do $ARGV[0]; print grep { $ARGV[1] =~ /$_/ } keys %{$nrconf{override_rc}}"
     file = f"/etc/needrestart/conf.d/cistern-citus-{node.vars['citus_instance']}.conf"
-    assert bool(node.run(f"perl -e '{perl_script}' {file} {node.unit}")) == node.vars["citus_package_hold"]
+    assert node.run(f"perl -e '{perl_script}' {file} {node.unit}")
     library = node.value("SELECT citus_version() AS v")
     assert library.startswith(f"Citus {node.vars['citus_version']}")
     assert (

@@ -102,7 +102,7 @@ def test_no_user_or_extension_task_runs_if_the_inventory_declares_none():
 
 def test_installs_the_package_of_an_extension_without_upgrading_the_server():
     names = ("postgresql-17", "postgresql-17-citus-13.4", "python3-psycopg2", "python3-cryptography")
-    names += ("logrotate", "ca-certificates", "iproute2")
+    names += ("openssl", "logrotate", "ca-certificates", "iproute2")
     packages = {name: Package("1", hold=True) for name in names}
     report = citus_specs.dump_observation({}, Facts("Debian", "bookworm", packages=packages))
     extensions = [{"name": "hll", "package": "postgresql-{postgresql}-hll"}]

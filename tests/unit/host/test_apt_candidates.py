@@ -17,6 +17,7 @@ from messages import Message, raises
 
 SOURCE = Source("citus", "http://x/archive/", "noble", ["main"], "/etc/citus.asc", key="/keys/citus.asc")
 OTHER = Source("postgresql", "http://y", "noble-pgdg", ["main"], "/etc/pgdg.asc", key="k", key_url="https://y/key")
+PATH = "/etc/apt/sources.list.d/cistern-citus.sources"
 PACKAGES = {
     "cistern-test-15-citus-13.2": ("13.2.1.citus-1", "13.2.10.citus-1", "13.2.2.citus-1"),
     "cistern-test-15-citus-12.1": ("12.1.12.citus-1",),
@@ -173,19 +174,19 @@ def host_without_lists(archive, monkeypatch):
 
 
 def test_finds_a_package_of_the_distribution_on_a_host_without_package_lists(host_without_lists):
-    found = repositories.find_candidates(repositories.Query([], [package()]))
+    found = repositories.find_candidates(repositories.Query([], [package()], PATH))
     assert found.install == ["cistern-test-15-citus-13.2=13.2.10.citus-1"]
     with raises(repositories.Missing, "APT_PACKAGE_UNAVAILABLE", "cistern-test-15-citus-12.1"):
-        repositories.find_candidates(repositories.Query([], [package("cistern-test-15-citus-14.0")]))
+        repositories.find_candidates(repositories.Query([], [package("cistern-test-15-citus-14.0")], PATH))
 
 
 def test_unreadable_source_of_the_host_matters_only_if_the_package_is_missing(host_without_lists):
     broken = host_without_lists.read_text().replace("noble", "jammy")
     host_without_lists.write_text(host_without_lists.read_text() + broken)
-    assert repositories.find_candidates(repositories.Query([], [package()])).install
+    assert repositories.find_candidates(repositories.Query([], [package()], PATH)).install
     host_without_lists.write_text(broken)
     with raises(repositories.Missing, "APT_UPDATE_FAILED", "jammy"):
-        repositories.find_candidates(repositories.Query([], [package()]))
+        repositories.find_candidates(repositories.Query([], [package()], PATH))
 
 
 def test_querying_a_repository_does_not_change_the_apt_state(archive, lists):

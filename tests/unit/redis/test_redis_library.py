@@ -49,6 +49,7 @@ def run_action(results, check=False, play_check=False, source=None):
     variables |= {"ansible_play_hosts": ["cache1"], "ansible_play_hosts_all": ["cache1"]}
     with (
         mock.patch.object(observe.redis, "build_options", return_value={"instance": {"source": source}}),
+        mock.patch.object(action, "run_shell", return_value={"rc": 1}),
         mock.patch.object(action, "_execute_module", side_effect=results) as execute,
     ):
         result = action.execute({}, variables)

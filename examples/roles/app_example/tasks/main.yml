@@ -43,6 +43,8 @@
     # Package lists up to an hour old are sufficient if they contain the packages.
     cache_valid_time: "{{ 3600 if __app_example_written.versions_unknown_reason == '' else 0 }}"
     lock_timeout: 600
+  # On Ubuntu, needrestart would restart other services.
+  environment: {NEEDRESTART_SUSPEND: "1"}
   when: __app_example_written.missing != [] and (not ansible_check_mode or __app_example_written.versions_unknown_reason == '')
 
 - name: Install the pinned Python libraries

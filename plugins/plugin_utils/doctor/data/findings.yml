@@ -53,6 +53,7 @@ __doctor_findings:
     means: "any host can use the exporters, because neither systemd nor the firewall filters their ports"
   PROCESS_FROZEN: {severity: critical, topic: Hosts, means: "a signal has stopped a process of PostgreSQL, Patroni, PgBouncer, etcd or a proxy"}
   UNIT_FAILED: {severity: warning, topic: Hosts, means: "a backup job, a cache job or an exporter has failed"}
+  UNIT_RESTART_PENDING: {severity: warning, topic: Hosts, means: "a proxy, PgBouncer or etcd has not been restarted since an upgrade"}
   UNIT_CANNOT_START: {severity: warning, topic: Hosts, means: "a server's unit is masked, or the server cannot use a file that its next start needs"}
   LOG_NOT_WRITABLE: {severity: warning, topic: Hosts, means: "a server cannot write its log file or directory, so its next start would fail"}
   LOG_NOT_ROTATED: {severity: warning, topic: Hosts, means: "logrotate is missing, does not run, or has no rule for a server's log file"}

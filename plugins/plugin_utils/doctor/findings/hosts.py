@@ -33,6 +33,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         yield from _check_memory(case, host, machine)
         yield from _check_clock_synchronization(case, host, machine)
         yield from _check_exporters(case, host, machine)
+        yield from _check_pending_restarts(case, host, machine)
         for unit, journal in machine.failed_units.items():
             fix = f"journalctl --no-pager --lines=50 --unit={quote_shell_argument(unit)}"
             yield case.make_finding("UNIT_FAILED", host, f"{unit} has failed.", {"journal": journal}, fix)
@@ -77,6 +78,21 @@ def _check_frozen_processes(case: Diagnosis) -> Iterator[DoctorFinding]:
                 evidence = {"unit": unit, "process": ", ".join(map(str, pids[:10]))}
                 fix = f"systemctl kill --signal=CONT {quote_shell_argument(unit)}"
                 yield case.make_finding("PROCESS_FROZEN", host, text, evidence, fix)
+
+
+def _check_pending_restarts(case: Diagnosis, host: str, machine: MachineState) -> Iterator[DoctorFinding]:
+    for unit, replaced in machine.replaced.items():
+        text = f"{unit} needs a restart because an upgrade replaced {replaced}."
+        if unit.endswith("-proxy.service"):
+            # HAProxy's master executes its program again, and the old workers finish their connections.
+            fix = f"systemctl reload {quote_shell_argument(unit)}"
+        elif unit == "cistern-etcd.service":
+            # A run restarts one member at a time.
+            fix = case.format_playbook_command("citus")
+        else:
+            text += " The restart closes the connections of its clients."
+            fix = f"systemctl restart {quote_shell_argument(unit)}"
+        yield case.make_finding("UNIT_RESTART_PENDING", host, text, {"unit": unit}, fix)
 
 
 def _check_exporters(case: Diagnosis, host: str, machine: MachineState) -> Iterator[DoctorFinding]:

@@ -75,8 +75,8 @@ def _format_redis_fix(
     # Plain apt-get would prompt about redis.conf, and restart every server at once without a switchover.
     names = " ".join(f"{name}={pending[name].offered}" for name in sorted(pending))
     install = (
-        "env SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages "
-        f"-o Dpkg::Options::=--force-confold {names}"
+        "env SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes "
+        f"--allow-change-held-packages -o Dpkg::Options::=--force-confold {names}"
     )
     commands = [f"ansible {inventory} {host} --become -a {quote_shell_argument(install)}"]
     if held := sorted(name for name, each in pending.items() if each.hold):

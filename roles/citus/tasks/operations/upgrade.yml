@@ -20,6 +20,7 @@
     - name: Check that the repositories provide the requested versions
       cistern.core.apt_candidates:
         sources: "{{ __citus_apt_query.sources }}"
+        path: "{{ __citus_apt_query.path }}"
         packages: "{{ __citus_apt_query.packages }}"
       register: __citus_offered
       check_mode: false

@@ -11,14 +11,11 @@
         files: "{{ __citus_packages.files }}"
 
     - name: Install the packages without a restart
-      ansible.builtin.apt:
+      cistern.core.apt:
         name: "{{ __citus_offered.install }}"
         state: present
         update_cache: true
-        install_recommends: false
         allow_change_held_packages: true
-      # The package would otherwise restart the server before it is tested.
-      environment: {SYSTEMD_OFFLINE: "1"}
       when: __citus_packages.upgrades != {} and not ansible_check_mode
 
     - name: Load the upgraded unit files
@@ -40,9 +37,7 @@
           tags: [citus, citus_upgrade]
 
     - name: Set or remove the apt hold on the packages
-      ansible.builtin.dpkg_selections:
-        name: "{{ __citus_held }}"
+      cistern.core.apt:
+        name: "{{ __citus_packages.wrongly_held }}"
         selection: "{{ __citus_packages.selection }}"
-      loop: "{{ __citus_packages.wrongly_held }}"
-      loop_control:
-        loop_var: __citus_held
+      when: __citus_packages.wrongly_held != []

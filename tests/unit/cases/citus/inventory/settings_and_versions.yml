@@ -78,7 +78,7 @@ rejects_postgresql_too_new_for_citus:
   common: {postgresql_version: '18'}
   hosts: {c: null, w: null}
   errors:
-    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.4', '15, 16, 17', 18, citus_version 14.0]
+    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.4', '15, 16, 17', 18, citus_version 14.3]
 
 rejects_postgresql_too_old_for_citus:
   common: {postgresql_version: '14', citus_version: '13.2.1'}
@@ -162,10 +162,10 @@ suggests_all_compatible_citus_series:
   common: {postgresql_version: '16', citus_version: '12.0'}
   hosts: {c: }
   errors:
-    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '12.0', '14, 15', 16, citus_version 12.1, '13.4', '14.0', '[c]']
+    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '12.0', '14, 15', 16, citus_version 12.1, '13.4', '14.3', '[c]']
 
 warns_about_unlisted_settings_of_a_newer_citus:
-  hosts: {c: {says: {citus_version: '14.2', postgresql_version: '19', citus_config: {citus.shard_cuont: 8, citus.zzz: 1}}}}
+  hosts: {c: {says: {citus_version: '15.0', postgresql_version: '19', citus_config: {citus.shard_cuont: 8, citus.zzz: 1}}}}
   errors:
     - [CITUS_SETTING_UNKNOWN, citus.shard_cuont, citus.shard_count, '[c]']
   warnings:

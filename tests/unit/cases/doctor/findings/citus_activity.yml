@@ -195,6 +195,18 @@ citus-sequence-limit:
     have:
       db1: {citus: {sequences: [{name: ids, value: 89, limit: 100}]}}
 
+unit-restart-pending:
+  fires:
+    have:
+      db1:
+        machine: {replaced: {cistern-citus-proxy.service: its library libssl.so.3}}
+    findings: [db1 UNIT_RESTART_PENDING]
+    finding: {evidence: [cistern-citus-proxy.service], fix: systemctl reload cistern-citus-proxy.service}
+  quiet:
+    have:
+      db1:
+        machine: {replaced: {}}
+
 process-frozen:
   fires:
     have:

@@ -516,7 +516,7 @@ redis-security-update-available:
       evidence: [[redis-server, '5:7.0.15-1', '5:7.0.15-2']]
       fix: >-
         ansible -i inventories/staging redis2 --become
-        -a 'env SYSTEMD_OFFLINE=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages
+        -a 'env SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages
         -o Dpkg::Options::=--force-confold redis-server=5:7.0.15-2 redis-tools=5:7.0.15-2'
         && ansible -i inventories/staging redis2 --become -a 'apt-mark hold redis-server redis-tools'
         && ansible-playbook -i inventories/staging cistern.core.redis -e redis_restart_policy=rolling --limit redis1,redis2,redis3

@@ -1,0 +1,83 @@
+"""Run APT on a host that may have just booted, and whose other services must keep running."""
+
+from __future__ import annotations
+
+import re
+import shlex
+from collections.abc import Callable, Sequence
+
+from ...module_utils.host import wait
+from ...module_utils.host.findings import Finding
+from .. import ansible_compat
+from ..ansible_compat import TaskData, Variables
+from .action import Action
+
+# unattended-upgrades can take many minutes after a first boot, and shows no progress.
+WAIT_SECONDS = 1800
+POLL_SECONDS = 3
+# needrestart would restart every service that uses an updated library. A package would restart its own services, or
+# start them with its default configuration; with SYSTEMD_OFFLINE, systemctl ignores that (systemd's ENVIRONMENT.md).
+ENVIRONMENT = {"NEEDRESTART_SUSPEND": "1", "SYSTEMD_OFFLINE": "1"}
+# The errors of apt-get, dpkg and Ansible's apt module. Whether its lock_timeout covers a lock depends on its version.
+LOCKED = re.compile(r"Could not get lock|Failed to lock apt|lock was locked by|is locked by another process")
+# cloud-final.service has a job from early in the boot until cloud-init has finished. A run that cloud-init has started,
+# as with ansible-pull, would wait for itself.
+IS_CLOUD_INIT_RUNNING = (
+    "! grep -qs '/cloud-[a-z-]*\\.service' /proc/self/cgroup "
+    "&& systemctl list-jobs --no-legend cloud-final.service | grep -q cloud-final"
+)
+
+
+def wait_for_cloud_init(action: Action, task_vars: Variables) -> bool:
+    """Wait while cloud-init may still replace the APT sources or install packages. Return whether it was running.
+
+    After WAIT_SECONDS the run continues, because cloud-init also runs scripts that need not end.
+    """
+    for elapsed in wait.poll(WAIT_SECONDS, POLL_SECONDS):
+        if action.run_shell(IS_CLOUD_INIT_RUNNING)["rc"] != 0:
+            return elapsed > 0
+        if not elapsed:
+            action.announce(task_vars, "waiting for cloud-init to finish")
+    return True
+
+
+def install(action: Action, options: TaskData, task_vars: Variables) -> TaskData:
+    """Run ansible.builtin.apt with `options` and without recommended packages, and return its result."""
+    # The module's own wait for a lock prints nothing.
+    options = {"install_recommends": False, "lock_timeout": 0, **options}
+    if wait_for_cloud_init(action, task_vars):
+        options |= {"update_cache": True, "cache_valid_time": 0}
+    ansible_compat.add_task_environment(action, ENVIRONMENT)
+    result = _repeat_while_locked(
+        action, lambda: action.run_module("ansible.legacy.apt", options, task_vars), task_vars
+    )
+    if result.get("failed") and str(result.get("msg")).startswith("No package matching"):
+        remedy = (
+            "Check the package's name and the host's APT sources. On Ubuntu, most of Cistern's packages need the "
+            "component universe: add-apt-repository universe"
+        )
+        return {**result, "msg": str(Finding("APT_PACKAGE_UNAVAILABLE", result["msg"], remedy))}
+    return result
+
+
+def set_hold(action: Action, names: Sequence[str], hold: bool, task_vars: Variables) -> TaskData:
+    """Hold or release installed packages. Ansible's dpkg_selections can report a lock as a broken pipe."""
+    command = shlex.join(["env", "LC_ALL=C", "apt-mark", "hold" if hold else "unhold", *names])
+
+    def run() -> TaskData:
+        done = action.run_shell(f"{command} 2>&1")
+        error = Finding("APT_HOLD_FAILED", done["stdout"].strip(), f"Correct that, and test it with `{command}`")
+        return {"failed": True, "msg": str(error)} if done["rc"] else {"changed": True}
+
+    return _repeat_while_locked(action, run, task_vars)
+
+
+def _repeat_while_locked(action: Action, run: Callable[[], TaskData], task_vars: Variables) -> TaskData:
+    for elapsed in wait.poll(WAIT_SECONDS, POLL_SECONDS):
+        result = run()
+        if not (result.get("failed") and LOCKED.search(f"{result.get('msg')} {result.get('stderr')}")):
+            return result
+        if not elapsed:
+            action.announce(task_vars, "waiting for another program, such as unattended-upgrades, to unlock APT")
+    problem = f"another program has locked APT or dpkg for {WAIT_SECONDS} s: {result.get('msg')}"
+    return {**result, "msg": str(Finding("APT_LOCKED", problem, "Find it with `lslocks`, and rerun when it has ended"))}

@@ -1,0 +1,53 @@
+"""Every installation waits for a machine that has just booted, and restarts no service."""
+
+from pathlib import Path
+from unittest import mock
+
+import pytest
+from ansible_collections.cistern.core.plugins.plugin_utils.common import packages
+from messages import Message
+
+ROOT = Path(__file__).resolve().parents[3]
+# The messages of ansible.builtin.apt and apt-mark.
+LOCKED = [
+    {"msg": "Failed to lock apt for exclusive operation: Failed to lock directory /var/lib/apt/lists/"},
+    {"msg": "'apt-get install' failed", "stderr": "E: Could not get lock /var/lib/dpkg/lock-frontend."},
+    {"msg": "dpkg: error: dpkg frontend lock was locked by another process with pid 7"},
+]
+
+
+@pytest.fixture(autouse=True)
+def no_pauses(monkeypatch):
+    monkeypatch.setattr(packages, "POLL_SECONDS", 0)
+
+
+def install(results, cloud_init_polls=0):
+    """Return the result, and the options of each call of the module apt."""
+    action = mock.Mock(_task=mock.Mock(environment=[]))
+    action.run_shell.side_effect = [{"rc": 0}] * cloud_init_polls + [{"rc": 1}]
+    action.run_module.side_effect = results
+    result = packages.install(action, {"name": "haproxy", "cache_valid_time": 3600}, {})
+    return result, [call.args[1] for call in action.run_module.call_args_list]
+
+
+def test_no_role_calls_the_modules_of_ansible_directly():
+    names = ("builtin.apt:", "builtin.package:", "builtin.dpkg_selections:")
+    assert [path for path in ROOT.glob("roles/**/*.yml") if any(name in path.read_text() for name in names)] == []
+
+
+@pytest.mark.parametrize("error", LOCKED)
+def test_repeats_an_installation_while_apt_is_locked(error, monkeypatch):
+    failure = {"failed": True, **error}
+    assert install([failure, failure, {"changed": True}])[0] == {"changed": True}
+    monkeypatch.setattr(packages, "WAIT_SECONDS", -1)
+    assert install([failure])[0]["msg"] == Message("APT_LOCKED")
+
+
+def test_updates_the_package_lists_after_cloud_init():
+    assert install([{}])[1][0]["cache_valid_time"] == 3600
+    assert install([{}], cloud_init_polls=2)[1][0]["cache_valid_time"] == 0
+
+
+def test_missing_package_points_to_universe():
+    result, _calls = install([{"failed": True, "msg": "No package matching 'redis-server' is available"}])
+    assert result["msg"] == Message("APT_PACKAGE_UNAVAILABLE", "redis-server", "universe")
