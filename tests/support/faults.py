@@ -116,9 +116,9 @@ def power_on(instance):
 
 def _wait_for_ssh_login(instance):
     """Wait for systemd-user-sessions: until it starts, which can be after Redis, only root may log in."""
-    # is-active fails while either unit is inactive.
-    state = "systemctl is-active ssh systemd-user-sessions || true"
-    wait_for(lambda: run_on_host(instance, state).split() == ["active", "active"], 120)
+    # From Ubuntu 24.04, ssh.socket starts sshd for the first connection. is-active needs only one active unit.
+    state = "systemctl is-active --quiet ssh ssh.socket && systemctl is-active systemd-user-sessions || true"
+    wait_for(lambda: run_on_host(instance, state).split() == ["active"], 120)
 
 
 def partition_host(instance, others=()):

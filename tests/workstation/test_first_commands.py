@@ -1,4 +1,4 @@
-"""The README's two commands work at the first attempt, for a user with sudo on a minimal Debian 13."""
+"""The README's two commands work at the first attempt, for a user with sudo on a minimal system with Python 3.14."""
 
 import pytest
 import workstation
@@ -10,7 +10,7 @@ FIND_FOREIGN_FILES = f"! find ~ ! -user {workstation.USER} | grep ."
 
 @pytest.fixture(scope="module")
 def image():
-    return workstation.build_image("trixie")
+    return workstation.build_image(workstation.select_suite())
 
 
 @pytest.fixture(scope="module")

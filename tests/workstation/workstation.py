@@ -1,8 +1,9 @@
-"""A new user's machine: minimal Debian without systemd, in a container, with a copy of this checkout."""
+"""A new user's machine: a minimal system without systemd, in a container, with a copy of this checkout."""
 
 import contextlib
 import dataclasses
 import os
+import re
 import shlex
 import subprocess
 import tempfile
@@ -13,7 +14,8 @@ ROOT = Path(__file__).resolve().parents[2]
 PODMAN = ROOT / "lab/podman"
 USER = "dev"
 PASSWORD = "throw-away"
-PROMPT = f"[sudo] password for {USER}:".encode()
+# The prompts of sudo and of sudo-rs.
+PROMPT = re.compile(rb"\[sudo\] password for \w+:|\[sudo: authenticate\] Password:")
 CHECKOUT = f"/home/{USER}/my work/cistern"
 CA_BUNDLE = "/etc/ssl/certs/ca-certificates.crt"
 # The volume is necessary because an overlay file system cannot hold another one.
@@ -52,18 +54,26 @@ class Workstation:
             while chunk := process.stdout.read(4096):
                 print(chunk.decode(errors="replace"), end="", flush=True)
                 output += chunk
-                if output.count(PROMPT) > prompts:
+                if len(PROMPT.findall(output)) > prompts:
                     prompts += 1
                     process.stdin.write(f"{PASSWORD}\n".encode())
             return Result(exit_code=process.wait(), output=output.decode(errors="replace"), password_prompts=prompts)
 
 
-def build_image(suite: str, packages: str = "sudo,make,git,python3,ca-certificates") -> str:
+def select_suite() -> str:
+    """Return a release with Python 3.14: Ubuntu 26.04 or, if its archive is unreachable, Debian testing."""
+    is_reachable = subprocess.run([ROOT / "lab/sources", "resolute", "--probe"], check=False).returncode == 0
+    return "resolute" if is_reachable else "forky"
+
+
+def build_image(suite: str, packages: str = "apt,sudo,sudo-rs,make,git,python3,ca-certificates") -> str:
     """Return the name of an image with only these packages, building it if it is missing."""
     image = f"localhost/cistern-lab:workstation-{suite}"
     if subprocess.run([PODMAN, "image", "exists", image], check=False).returncode:
         sources = subprocess.check_output([ROOT / "lab/sources", suite])
         options = ["--quiet", "--variant=minbase", "--dpkgopt=force-unsafe-io", f"--include={packages}"]
+        if suite == "forky":  # as in lab/image
+            options.append('--aptopt=Acquire::Check-Valid-Until "false"')
         with tempfile.TemporaryDirectory() as directory:
             archive = f"{directory}/image.tar"
             subprocess.run([ROOT / "lab/root", "mmdebstrap", *options, suite, archive, "-"], input=sources, check=True)

@@ -1,4 +1,4 @@
-"""Citus 14 on PostgreSQL 18 with Patroni, on machines that have just booted or whose operator uses APT."""
+"""Citus 14 on PostgreSQL 18 with Patroni, on the machines of test_1_redis.py."""
 
 import subprocess
 import sys
@@ -41,8 +41,9 @@ def cluster(inventory, inventories, all_instances, run):
     entry = "deb [signed-by=/etc/apt/keyrings/operator.asc] http://10.213.60.21:8099/archive bookworm main"
     all_instances["node4"].run(f"echo '{key}' > /etc/apt/keyrings/operator.asc && echo '{entry}' > {OWN_ENTRY}")
     run("site")
+    run("app_env")
     found = citus_groups.Cluster(inventories=inventories)
-    with psycopg.connect(**found.connection_options, autocommit=True) as connection:
+    with psycopg.connect(**found.connection_options) as connection:
         if not connection.execute("SELECT to_regclass('accounts')").fetchone()[0]:
             for statement in citus_transfers.SCHEMA:
                 connection.execute(statement)
