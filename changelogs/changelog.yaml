@@ -6,8 +6,10 @@ releases:
       added:
         - Idempotent roles and playbooks for Debian and Ubuntu, which validate the
           inventory before any change, report drift in check mode, and refuse to destroy
-          data without a confirmation. Real Ubuntu hosts are untested; see the support
-          table in the README.
+          data without a confirmation. See the support table in the README.
+        - Installations that wait for cloud-init and APT's locks, reuse a repository
+          that the host already lists, and restart no other service. Library updates
+          restart no server, pooler or proxy.
         - A documented effect for changing or deleting each variable on a running
           deployment. A change that a run cannot make is refused first.
         - Operations that change only their ``cistern_target``, and a lock against
