@@ -47,7 +47,8 @@ class Entry:
     components: list[str]
 
 
-def _locate(uri: str) -> str:
+def locate(uri: str) -> str:
+    """Return the `location` of an Entry with this URI."""
     return re.sub(r"^[\w+.-]+:(//([^/]*@)?)?", "", uri).rstrip("/")
 
 
@@ -65,7 +66,7 @@ def _parse_lines(path: str, text: str) -> Iterator[Entry]:
     for line in text.splitlines():
         words = re.sub(r"\[.*?\]", " ", line.partition("#")[0]).replace('"', "").split()
         if len(words) >= 3:
-            yield Entry(path, _locate(words[1]), words[2], words[3:] if words[0] == "deb" else [])
+            yield Entry(path, locate(words[1]), words[2], words[3:] if words[0] == "deb" else [])
 
 
 def _parse_stanzas(path: str, text: str) -> Iterator[Entry]:
@@ -75,14 +76,14 @@ def _parse_stanzas(path: str, text: str) -> Iterator[Entry]:
         if "".join(fields.get("enabled", [])).lower() not in _FALSE:
             components = fields.get("components", []) if "deb" in fields.get("types", []) else []
             for uri in fields.get("uris", []):
-                yield from (Entry(path, _locate(uri), suite, components) for suite in fields.get("suites", []))
+                yield from (Entry(path, locate(uri), suite, components) for suite in fields.get("suites", []))
 
 
-def _find_other_entries(sources: Sequence[Source], path: str, listed: Sequence[Entry]) -> Iterator[list[Entry]]:
+def find_other_entries(sources: Sequence[Source], path: str, listed: Sequence[Entry]) -> Iterator[list[Entry]]:
     """Yield the other entries for the repository of each source: those of other files, and of earlier sources."""
     others = [entry for entry in listed if entry.path != path]
     for source in sources:
-        own = Entry(path, _locate(source.uri), source.suite, source.components)
+        own = Entry(path, locate(source.uri), source.suite, source.components)
         same = [entry for entry in others if (entry.location, entry.suite) == (own.location, own.suite)]
         yield same
         others += [] if same else [own]
@@ -90,7 +91,7 @@ def _find_other_entries(sources: Sequence[Source], path: str, listed: Sequence[E
 
 def find_conflicts(sources: Sequence[Source], path: str, listed: Sequence[Entry]) -> Iterator[Finding]:
     """Yield an error for each source that the file `path` can neither list nor leave to another entry."""
-    for source, entries in zip(sources, _find_other_entries(sources, path, listed)):
+    for source, entries in zip(sources, find_other_entries(sources, path, listed)):
         missing = [name for name in source.components if not any(name in entry.components for entry in entries)]
         if entries and missing:
             yield Finding(
@@ -105,7 +106,7 @@ def find_conflicts(sources: Sequence[Source], path: str, listed: Sequence[Entry]
 def format_file(sources: Sequence[Source], path: str, listed: Sequence[Entry] = ()) -> str:
     """Return the deb822 file `path`. A source that is listed already is disabled, so that APT uses the other entry."""
     lines = [f"# {HEADER_MARKER} ({', '.join(source.variable for source in sources)})."]
-    for source, entries in zip(sources, _find_other_entries(sources, path, listed)):
+    for source, entries in zip(sources, find_other_entries(sources, path, listed)):
         lines += [
             "",
             "Types: deb",

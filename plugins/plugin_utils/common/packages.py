@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 
 from ...module_utils.host import wait
 from ...module_utils.host.findings import Finding
@@ -20,6 +21,18 @@ POLL_SECONDS = 3
 ENVIRONMENT = {"NEEDRESTART_SUSPEND": "1", "SYSTEMD_OFFLINE": "1"}
 # The errors of apt-get, dpkg and Ansible's apt module. Whether its lock_timeout covers a lock depends on its version.
 LOCKED = re.compile(r"Could not get lock|Failed to lock apt|lock was locked by|is locked by another process")
+# The code and the remedy for the errors of Ansible's apt module that start with these words.
+FAILURES = {
+    "No package matching": Finding(
+        "APT_PACKAGE_UNAVAILABLE",
+        "",
+        "Check the package's name and the host's APT sources. On Ubuntu, most of Cistern's packages need the component "
+        "universe: add-apt-repository universe",
+    ),
+    "Failed to update apt cache": Finding(
+        "APT_UPDATE_FAILED", "", "Run `apt-get update` on the host, and correct or remove the source that it rejects"
+    ),
+}
 # cloud-final.service has a job from early in the boot until cloud-init has finished. A run that cloud-init has started,
 # as with ansible-pull, would wait for itself.
 IS_CLOUD_INIT_RUNNING = (
@@ -51,12 +64,9 @@ def install(action: Action, options: TaskData, task_vars: Variables) -> TaskData
     result = _repeat_while_locked(
         action, lambda: action.run_module("ansible.legacy.apt", options, task_vars), task_vars
     )
-    if result.get("failed") and str(result.get("msg")).startswith("No package matching"):
-        remedy = (
-            "Check the package's name and the host's APT sources. On Ubuntu, most of Cistern's packages need the "
-            "component universe: add-apt-repository universe"
-        )
-        return {**result, "msg": str(Finding("APT_PACKAGE_UNAVAILABLE", result["msg"], remedy))}
+    for start, known in FAILURES.items():
+        if result.get("failed") and str(result.get("msg")).startswith(start):
+            return {**result, "msg": str(replace(known, problem=result["msg"]))}
     return result
 
 

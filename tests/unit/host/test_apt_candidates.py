@@ -180,6 +180,20 @@ def test_finds_a_package_of_the_distribution_on_a_host_without_package_lists(hos
         repositories.find_candidates(repositories.Query([], [package("cistern-test-15-citus-14.0")], PATH))
 
 
+@pytest.mark.parametrize(("old", "new"), [("", ""), ("[", "[arch=hurd-i386 "), ("key.asc", "apt.conf")])
+def test_reuses_the_hosts_entry_only_if_apt_gets_packages_through_it(
+    archive, host_without_lists, monkeypatch, old, new
+):
+    monkeypatch.setattr(repositories.apt_sources, "DIRECTORY", str(host_without_lists.parent))
+    host_without_lists.write_text(host_without_lists.read_text().replace(old, new))
+    query = repositories.Query([archive.source()], [package()], PATH)
+    if not old:
+        assert "Enabled: no" in repositories.find_candidates(query).files[-1].content
+        return
+    with raises(repositories.Missing, "APT_SOURCE_UNUSABLE", str(host_without_lists)):
+        repositories.find_candidates(query)
+
+
 def test_unreadable_source_of_the_host_matters_only_if_the_package_is_missing(host_without_lists):
     broken = host_without_lists.read_text().replace("noble", "jammy")
     host_without_lists.write_text(host_without_lists.read_text() + broken)

@@ -48,6 +48,11 @@ def test_updates_the_package_lists_after_cloud_init():
     assert install([{}], cloud_init_polls=2)[1][0]["cache_valid_time"] == 0
 
 
+def test_dead_source_has_a_code_and_a_remedy():
+    result, _calls = install([{"failed": True, "msg": "Failed to update apt cache after 5 retries: W:http://ppa"}])
+    assert result["msg"] == Message("APT_UPDATE_FAILED", "http://ppa", "apt-get update")
+
+
 def test_missing_package_points_to_universe():
     result, _calls = install([{"failed": True, "msg": "No package matching 'redis-server' is available"}])
     assert result["msg"] == Message("APT_PACKAGE_UNAVAILABLE", "redis-server", "universe")
