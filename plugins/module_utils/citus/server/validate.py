@@ -27,6 +27,7 @@ def validate_settings(spec: DesiredServer, names: Iterable[str] = (), load_libra
 
     Return {name: new value in pg_settings format} for `names`. The value is "" for a library's setting that is removed.
     `load_libraries` also loads the preloaded libraries, which detects a missing or incompatible one before a restart.
+    PostgreSQL 14 cannot do that.
     """
     with sandbox.create_scratch_directory() as work:
         command = _stage_new_config(spec, work)
@@ -35,7 +36,7 @@ def validate_settings(spec: DesiredServer, names: Iterable[str] = (), load_libra
             name: _query_setting(command, work, name) if "." not in name or name in spec.settings else ""
             for name in names
         }
-        if load_libraries:
+        if load_libraries and int(spec.version) >= 15:
             # This value is computed at run time, so querying it runs most of the server's startup.
             _query_setting(command, work, "shared_memory_size")
         return found
