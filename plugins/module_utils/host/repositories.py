@@ -123,8 +123,8 @@ def download_host_lists(directory: str, names: Sequence[str]) -> list[str]:
     return options
 
 
-def check_host_entry(directory: str, entry: apt_sources.Entry) -> None:
-    """Raise Missing unless APT gets this machine's packages through the host's own entry, with that entry's key."""
+def check_host_entry(directory: str, entry: apt_sources.Entry) -> Finding | None:
+    """Return an error unless APT gets this machine's packages through the host's own entry, with that entry's key."""
     options = [*_prepare_lists(directory), "-o", f"Dir::Etc::sourcelist={entry.path}"]
     options += ["-o", "Dir::Etc::sourceparts=/dev/null", "-o", "Acquire::Languages=none"]
     errors = run_command("apt-get", *options, "-o", "Acquire::Retries=1", "update").stderr.splitlines()
@@ -134,10 +134,10 @@ def check_host_entry(directory: str, entry: apt_sources.Entry) -> None:
     usable = (run_command("dpkg", "--print-architecture").stdout.strip(), "$(ARCHITECTURE)")
     for uri, suite, architecture in (line.rsplit(" ", 2) for line in targets.splitlines()):
         if (apt_sources.locate(uri), suite) == (entry.location, entry.suite) and architecture in usable:
-            return
+            return None
     reason = next((line[3:] for line in errors if entry.location in line), f"it has no packages for {usable[0]}")
     problem = f"{entry.path} already lists {entry.location} {entry.suite}, but APT cannot use that entry: {reason}"
-    raise Missing(Finding("APT_SOURCE_UNUSABLE", problem, "Correct the entry, or remove it so that Cistern adds one"))
+    return Finding("APT_SOURCE_UNUSABLE", problem, "Correct the entry, or remove it so that Cistern adds one")
 
 
 def run_command(*words: str) -> subprocess.CompletedProcess[str]:
@@ -222,8 +222,9 @@ def find_candidates(query: Query) -> Candidates:
     with fs.temporary_directory("cistern-apt-") as directory:
         options = download_package_lists(directory, query.sources, keys)
         for entries in apt_sources.find_other_entries(query.sources, query.path, listed):
-            if entries and entries[0].path != query.path:
-                check_host_entry(f"{directory}/listed", entries[0])
+            errors = [check_host_entry(f"{directory}/listed", each) for each in entries if each.path != query.path]
+            if errors and all(errors):
+                raise Missing(errors[0])
         others = [package.name for package in query.packages if not list_versions(options, package.name)]
         host_options = download_host_lists(f"{directory}/host", others) if others else []
         install = [choose_version(options, package, query.sources, host_options) for package in query.packages]
