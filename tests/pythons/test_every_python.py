@@ -19,7 +19,7 @@ def list_series() -> list[str]:
 
 @pytest.mark.parametrize("series", list_series())
 def test_every_module_parses_its_arguments(series, tmp_path):
-    pythons.assert_modules_start(str(conda.install("python", series) / "python"), tmp_path)
+    pythons.assert_modules_start(str(conda.install("python", series) / "python"), tmp_path, may_download=True)
 
 
 def test_error_names_a_python_that_is_too_old():

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 
 import ansible
+import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 OLDEST = 9
@@ -26,10 +27,19 @@ def find_installed() -> dict[str, str]:
     return found
 
 
-def assert_modules_start(python: str, directory: Path) -> None:
-    """Run start_modules.py. Of the controller's libraries, it gets only Ansible, through a link in `directory`."""
+def assert_modules_start(python: str, directory: Path, may_download: bool = False) -> None:
+    """Run start_modules.py. Of the controller's libraries, it gets only Ansible, through a link in `directory`.
+
+    If this ansible-core cannot run on that Python, install the newest one there, or else skip the test.
+    """
     (directory / "ansible").symlink_to(Path(ansible.__file__).parent)
     environment = {**os.environ, "PYTHONPATH": f"{directory}:{ROOT}/collections"}
+    probe = [python, "-S", "-c", "import ansible.module_utils.basic"]
+    if subprocess.run(probe, env=environment, capture_output=True, check=False).returncode:
+        if not may_download:
+            pytest.skip("this ansible-core cannot run on that Python; the stage pythons tests it")
+        (directory / "ansible").unlink()
+        subprocess.run([python, "-m", "pip", "install", "--no-deps", "--target", directory, "ansible-core"], check=True)
     command = [python, "-S", ROOT / "tests/support/start_modules.py"]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
