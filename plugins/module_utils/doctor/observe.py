@@ -41,6 +41,8 @@ class Evidence:
     needs_redis_py: list[str] = field(default_factory=list)
     # {unit: the reasons why its next start would fail}
     start_obstacles: dict[str, list[Finding]] = field(default_factory=dict)
+    # Why the Redis instance's next start would fail or forget data.
+    redis_data: startup.DataProblem | None = None
 
 
 @dataclass(frozen=True)
@@ -64,6 +66,7 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
     has_only_proxy = spec.proxy and spec.app and not fs.lexists(os.path.dirname(spec.app.path))
     # These fork or switch the process's user, which is unsafe while other threads run.
     obstacles = _find_start_obstacles(spec)
+    redis_data = startup.find_data_problem(spec.redis) if spec.redis else None
     app = application.check_env_file_and_connections(spec.app) if spec.app and not has_only_proxy else None
     cluster_health = citus.check_cluster(spec.citus) if spec.citus else None
     logs = [each.log for each in (spec.redis, spec.sentinel, spec.citus) if each and each.log]
@@ -91,6 +94,7 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
         ),
         needs_redis_py=[name for name, is_skipped in skipped.items() if is_skipped],
         start_obstacles=obstacles,
+        redis_data=redis_data,
     )
     return ProbeResult(evidence, began=began, ended=time.time())
 

@@ -24,7 +24,7 @@ from ..redis.info import Info
 from ..redis.source_spec import Following
 from ..redis.start_guard.state import BlockedStart, read_blocked_start
 from ..redis.topology import query_instance_state
-from . import cluster, machine, redis_queries, service, startup
+from . import cluster, machine, redis_queries, service
 from .redis_queries import Connection
 from .spec import RedisServer
 
@@ -115,7 +115,6 @@ class RedisState(service.ServerState):
     full_syncs: int = 0
     # Of a server that is not running.
     blocked: BlockedStart | None = None
-    corruption: startup.Corruption | None = None
     # From redis.conf: `maxclients`, and what keeps the data across a restart, if anything.
     max_clients: int = 0
     persistence: Literal["", "rdb", "aof"] = ""
@@ -164,7 +163,6 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
         swapped=machine.read_swap_usage(unit.pid),
         full_syncs=count_full_syncs(logs.read_file_tail(server.log, 1 << 18, flavors.USER), unit.pid, time.time()),
         blocked=None if unit.is_active else read_blocked_start(server.unit),
-        corruption=None if unit.is_active else startup.find_corrupt_data_file(server, settings, unit.journal),
         max_clients=int(limit) if (limit := settings.get("maxclients", "")).isdecimal() else 0,
         persistence="aof" if settings.get("appendonly") == "yes" else "rdb" if settings.get("save") else "",
         has_current_endpoints=_has_endpoints(text, server),

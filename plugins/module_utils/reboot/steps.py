@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from ..citus.server.patroni import RESTART_SECONDS, STATE_SECONDS
 from ..host import fs, wait
 from ..host.safety import Effect, Hazard, Risk, Step
+from ..redis import connection, loading
 from ..redis.switchover.apply import switch_over
 from ..redis.switchover.shard import switch_over_shard
 from ..redis.switchover.spec import SwitchoverSpec
@@ -50,7 +51,7 @@ class SwitchOver(RebootStep):
 
 @dataclass(frozen=True)
 class Reboot(RebootStep):
-    """Records that the reboot begins. The role then runs ansible.builtin.reboot."""
+    """Checks that each AOF will load, and records that the reboot begins. The role runs ansible.builtin.reboot."""
 
     code = "REBOOT_MACHINE"
     hazard = Hazard(Effect.ANY)
@@ -85,6 +86,10 @@ class Reboot(RebootStep):
                 )
 
     def apply(self, target: Machine) -> None:
+        for each in target.redis:
+            # The machine may have only a Sentinel of the deployment.
+            for node in (node for node in each.members.nodes if node.host in target.hosts):
+                loading.ensure_loadable_aof(connection.connect_remote(node.address, node.port, [each.password], 10))
         fs.write_text(MARKER, str(read_boot()))
 
 

@@ -286,3 +286,13 @@ def _read_included_file(path: str, user: str | None, parents: tuple[str, ...]) -
             )
         ) from error
     return expand_includes(text, user, (*parents, path))
+
+
+def read_settings(path: str) -> dict[str, str]:
+    """Return {directive: arguments} of a redis.conf and its included files, without defaults or validation."""
+    with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
+        text = expand_includes(file.read())
+    settings = {name: " ".join(words) for name, words, _line in parse_directives(text) if words}
+    # Elsewhere this key describes the modules that a server has loaded, not the text of a line.
+    settings.pop("loadmodule", None)
+    return settings | {"replicaof": get_replicaof(text), "appendonly": settings.get("appendonly", "no").lower()}

@@ -71,6 +71,14 @@ class DataFiles:
     free_bytes: int = 0
 
 
+class Segment(typing.NamedTuple):
+    """The bytes of a file from `start` up to `end`."""
+
+    path: str
+    start: int
+    end: int
+
+
 @dataclass(frozen=True)
 class RdbHeader:
     """The readable part of the beginning of an RDB file. `keys` and `databases` cover only the first database."""
@@ -97,7 +105,7 @@ def inspect_rdb_and_aof_files(settings: Settings, count_keys: bool = False) -> D
     loaded = aof if is_aof else rdb
     parts = {path: stat for path, stat in loaded.items() if stat.st_size and not path.endswith(".manifest")}
     first = min(parts, key=lambda path: ".base." not in os.path.basename(path), default="")
-    with fs.as_user(_get_data_user(settings)):
+    with fs.as_user(get_data_user(settings)):
         header = _read_rdb_header(first) if first else RdbHeader()
     position = RdbHeader() if is_aof else header
     written = int(position.created or max((stat.st_mtime for stat in parts.values()), default=time.time()))
@@ -120,7 +128,44 @@ def inspect_rdb_and_aof_files(settings: Settings, count_keys: bool = False) -> D
     can_load = count_keys and not is_empty and found.bytes <= LOAD_LIMIT_BYTES
     if not can_load or not (info := _load_in_temporary_server(settings, loaded)):
         return found
-    skipped = info.get_int("rdb_last_load_keys_expired", max(0, position.keys - info.keys))
+    return _add_key_count(found, info, position.keys)
+
+
+def inspect_segments(settings: Settings, segments: Sequence[Segment]) -> DataFiles:
+    """Like inspect_rdb_and_aof_files() with `count_keys`, for an AOF with this content. Its age is that of its base."""
+    if not segments:
+        return DataFiles(free_bytes=fs.read_free_bytes(get_path(settings)))
+    with fs.as_user(get_data_user(settings)):
+        header = _read_rdb_header(segments[0].path)
+    found = DataFiles(
+        loads="aof",
+        bytes=sum(each.end - each.start for each in segments),
+        has_data=True,
+        exact=False,
+        keys=header.keys,
+        databases=header.databases,
+        memory_bytes=header.memory_bytes,
+        age_seconds=int(time.time()) - header.created,
+        free_bytes=fs.read_free_bytes(get_path(settings)),
+    )
+    is_small = found.bytes <= LOAD_LIMIT_BYTES
+    info = _load_in_temporary_server({**settings, "appendonly": "yes"}, (), segments) if is_small else None
+    return _add_key_count(found, info, 0) if info else found
+
+
+def copy_segments(segments: Iterable[Segment], target: typing.IO[bytes], user: str) -> None:
+    """Write the segments of files that `user` may read to an open file."""
+    for path, start, end in segments:
+        with fs.as_user(user):
+            source = fs.open(path, "rb")
+        with source:
+            source.seek(start)
+            while block := source.read(min(1 << 20, end - source.tell())):
+                target.write(block)
+
+
+def _add_key_count(found: DataFiles, info: Info, keys_in_header: int) -> DataFiles:
+    skipped = info.get_int("rdb_last_load_keys_expired", max(0, keys_in_header - info.keys))
     return dataclasses.replace(
         found,
         exact=True,
@@ -132,7 +177,7 @@ def inspect_rdb_and_aof_files(settings: Settings, count_keys: bool = False) -> D
     )
 
 
-def _get_data_user(settings: Settings) -> str:
+def get_data_user(settings: Settings) -> str:
     """Return the service user that may read the data files. Another flavor's files belong to that flavor's user."""
     directory = get_path(settings)
     owner = fs.get_user_name(fs.stat(directory).st_uid) if fs.exists(directory) else ""
@@ -248,13 +293,15 @@ def _read_rdb_string(file: typing.IO[bytes]) -> str:
     return ""
 
 
-def _load_in_temporary_server(settings: Settings, paths: Collection[str]) -> Info | None:
-    """Load a copy of the data files in a temporary server and return its INFO, or None if loading fails.
+def _load_in_temporary_server(
+    settings: Settings, paths: Collection[str], segments: Sequence[Segment] = ()
+) -> Info | None:
+    """Load a copy of the data files or segments in a temporary server and return its INFO, or None if loading fails.
 
     The server has only the packaged modules, because `settings` may come from a file that the service user can write.
     """
     errors = (OSError, temporary_server.Exited, sandbox.Unavailable, fs.UnsafePath)
-    user, is_aof = _get_data_user(settings), settings.get("appendonly") == "yes"
+    user, is_aof = get_data_user(settings), settings.get("appendonly") == "yes"
     lines = [
         *temporary_server.DATA_DIRECTIVES,
         ("databases", "1024"),
@@ -266,6 +313,9 @@ def _load_in_temporary_server(settings: Settings, paths: Collection[str]) -> Inf
     with contextlib.suppress(*errors), sandbox.regain_root(), sandbox.create_scratch_directory() as directory:
         for path in paths:
             sandbox.copy_input(path, os.path.join(directory, subdirectory, os.path.basename(path)), user)
+        if segments:
+            with fs.open(os.path.join(directory, name), "wb", permissions=0o600) as file:
+                copy_segments(segments, file, user)
         launch = temporary_server.Launch(flavors.BINARY, flavors.USER, lines)
         with temporary_server.run_server(directory, launch) as server:
             client = Client(socket=server.socket)

@@ -235,7 +235,7 @@ def _describe_stopped_cluster_node(spec: InstanceSpec, state: InstanceState) -> 
         configuration.get_directive_value(spec.conf_text, "cluster-config-file", "nodes.conf"),
     )
     found = files.read_file_state(path)
-    lines = (found.text or "").splitlines() if found else []
+    lines = (found.text or "").splitlines() if found and path not in state.survey.unusable else []
     return NodeView(
         reachable=False,
         error="its server is not running",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import math
 import re
 from collections.abc import Iterator
 from dataclasses import replace
@@ -19,6 +20,7 @@ from .. import (
     data_files,
     data_sets,
     flavors,
+    loading,
     modes,
     runtime,
     startup,
@@ -67,14 +69,15 @@ def read_instance_state(spec: InstanceSpec, link: Link, seconds: float = FAILOVE
         explained = connection_checks.explain_unresponsive_server(spec.unit, state.unit.pid)
         with explained, fail_on_renamed_commands(spec.unit, renamed, link):
             state = _add_running_server(spec, state, link)
-    state = _add_data_files(spec, _add_acl_users(spec, state, link.client))
+    state = _add_data_files(spec, _add_acl_users(spec, state, link.client), link.client)
     state = _add_source(spec, state, link.client)
     if not spec.deployment:
         return retirement.keep_block(spec, state)
     # Import lazily: other hosts would compile these files for nothing.
     from ..start_guard.state import compare_data_files_with_last_shutdown
 
-    state = replace(state, data_origin=compare_data_files_with_last_shutdown(spec.unit, state.current))
+    origin = compare_data_files_with_last_shutdown(spec.unit, state.current)
+    state = replace(state, data_origin="replaced" if state.survey.data else origin)
     if spec.deployment.traits.has_slots:
         return _add_cluster_node(spec, spec.deployment, state, link.client) if link.client else state
     state = _add_other_members(spec, spec.deployment, state, link.client, seconds)
@@ -205,13 +208,39 @@ def _add_acl_file(spec: InstanceSpec, state: InstanceState) -> InstanceState:
     )
 
 
-def _add_data_files(spec: InstanceSpec, state: InstanceState) -> InstanceState:
-    current = state.running or persistence.find_data_settings_of_stopped_server(state, state.get_text(spec.conf.path))
-    destination_has_data = persistence.has_data_at_new_data_path(state)
-    data = data_files.inspect_rdb_and_aof_files(current, count_keys=state.running is None)
+def _add_data_files(spec: InstanceSpec, state: InstanceState, client: Client | None) -> InstanceState:
+    text = state.get_text(spec.conf.path)
+    current = state.running or persistence.find_data_settings_of_stopped_server(state, text)
+    survey = _survey_files(state, current, text, client)
+    if survey.segments:
+        current = {**current, "appendonly": "yes"}
+    data = data_files.inspect_rdb_and_aof_files(current, count_keys=state.running is None and not survey.data)
+    if survey.data:
+        data = replace(survey.data, files=data.files, persistent=data.persistent, age_seconds=data.age_seconds)
     return replace(
-        state, current=current, destination_has_data=destination_has_data, data=data, has_data_files=bool(data.files)
+        state,
+        current=current,
+        destination_has_data=persistence.has_data_at_new_data_path(state),
+        data=data,
+        has_data_files=bool(data.files),
+        survey=survey,
     )
+
+
+def _survey_files(state: InstanceState, current: Settings, text: str, client: Client | None) -> loading.Survey:
+    """A running server's AOF is read completely only if its log suggests damage. A restart always reads it."""
+    log = loading.read_log(configuration.get_directive_value(text, "logfile", ""))
+    used = configuration.get_directive_value(text, "dir", "") if files.HEADER_MARKER in text else ""
+    # Either the previous or the new directory may be on a missing volume.
+    for directory in dict.fromkeys(filter(None, (used, state.wanted["dir"]))):
+        if missing := loading.check_mount(directory, was_used=directory == used):
+            return missing
+    if not client:
+        return loading.survey_files(current, log)
+    if current["appendonly"] != "yes" or state.persistence_errors or not loading.has_settled_aof(client.info()):
+        return loading.Survey()
+    limit = math.inf if loading.is_suspicious(log) else 0
+    return loading.Survey(loading.check_running_aof(current, limit))
 
 
 # -- The running server

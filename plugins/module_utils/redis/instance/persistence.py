@@ -10,7 +10,7 @@ from ...host import fs, logs, systemd
 from ...host.errors import ConfigRejected
 from ...host.files import read_file_states
 from ...host.findings import Finding
-from .. import configuration, data_files, flavors, replies, runtime, temporary_server
+from .. import configuration, data_files, flavors, loading, replies, runtime, temporary_server
 from ..connection import Client, RedisError
 from .state import InstanceState, Settings
 
@@ -19,12 +19,13 @@ TEMPORARY_SAVE_POINT = "999999999 1"
 DATA_DIRECTIVES = (
     *data_files.DEFAULTS,
     *("appendonly", "appendfsync", "save", "maxmemory", "maxmemory-policy", "databases", "cluster-enabled"),
+    *("cluster-config-file", "aof-load-truncated"),
 )
 
 
 def find_data_settings_of_stopped_server(state: InstanceState, text: str) -> Settings:
     """Return the settings that locate a stopped server's RDB and AOF files. `text` is its redis.conf."""
-    settings = _detect_persistence_format(state.on_disk or _read_data_directives(text) or state.wanted)
+    settings = loading.select_format(state.on_disk or _read_data_directives(text) or state.wanted)
     moved = _override_data_paths(settings, state.wanted)
     if moved and not data_files.inspect_rdb_and_aof_files(settings, count_keys=True).has_data:
         return moved
@@ -94,19 +95,7 @@ def _has_data_files(settings: Settings) -> bool:
 def _override_data_paths(settings: Settings, wanted: Settings) -> Settings | None:
     """Return `settings` with the data directory and file names from `wanted`, or None if that changes nothing."""
     paths = {name: wanted[name] for name in data_files.DEFAULTS if name in wanted and name in settings}
-    return None if paths.items() <= settings.items() else _detect_persistence_format({**settings, **paths})
-
-
-def _detect_persistence_format(settings: Settings) -> Settings:
-    """Return the settings with appendonly set to match the data files on disk (AOF or RDB).
-
-    redis.conf can be wrong after CONFIG SET or a manual edit.
-    """
-    rdb, aof = (max((stat.st_mtime for stat in each.values()), default=0) for each in data_files.list_files(settings))
-    with_aof = {**settings, "appendonly": "yes"}
-    if aof > rdb and (settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data):
-        return with_aof
-    return {**settings, "appendonly": "no"} if rdb and not aof else settings
+    return None if paths.items() <= settings.items() else loading.select_format({**settings, **paths})
 
 
 def _read_data_directives(text: str) -> Settings | None:
@@ -159,6 +148,7 @@ def save_data_before_restart(client: Client, unit: str, old: Settings, new: Sett
             runtime.wait_for_aof_rewrite_before_stop(client)
             if client.info("persistence").get_text("aof_last_write_status") != "ok":
                 raise RuntimeError("aof_last_write_status is not ok")
+            loading.ensure_loadable_aof(client)
         if old["save"] or save_first:
             with discard_temporary_snapshot(old):
                 runtime.save_snapshot(client)
@@ -189,10 +179,16 @@ def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
     A copy is needed in two cases:
 
     * The operator has confirmed a change that could lose data.
-    * A stopped server has its data in one format (RDB or AOF), but `appendonly` in redis.conf selects the other.
+    * A stopped server has data in a format (RDB or AOF) that `appendonly` in redis.conf does not select.
     """
+    if state.survey.unusable:  # The repair keeps the files.
+        return False
     configured = state.running or state.on_disk or state.wanted
-    return has_confirmed_risks or configured.get("appendonly") != state.current.get("appendonly")
+    return (
+        has_confirmed_risks
+        or state.survey.is_ambiguous
+        or configured.get("appendonly") != state.current.get("appendonly")
+    )
 
 
 def make_safety_copy(state: InstanceState, client: Client | None, has_confirmed_risks: bool) -> Finding | None:

@@ -32,6 +32,7 @@ def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[Inst
     planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
     write = _plan_config_file(spec, state)
     if state.running is None:
+        planned += [steps.RepairDataFiles(state.survey)] if state.survey.unusable else []
         planned += _plan_start(spec, state, write) + _plan_unused_data_files(state)
     else:
         planned += _plan_live_changes(spec, state, state.running, write)
@@ -131,6 +132,8 @@ def _plan_live_changes(
     elif write and _may_fail_to_replay_aof(spec, state, running):
         # Once the file is written, a crash or reboot would replay the AOF with it.
         planned.append(steps.RewriteAof())
+    elif state.survey.problem and state.survey.problem.code == "REDIS_AOF_DAMAGED":
+        planned.append(steps.RewriteAof(state.survey.problem.problem))
     planned += access.plan_acl_and_password_changes(spec, state, running, drift)
     primary = replication.select_primary_to_replicate(spec, state)
     if primary and state.replication and state.replication.upstream != primary:

@@ -57,6 +57,7 @@ def find_risks_of_new_settings(spec: InstanceSpec, state: InstanceState) -> Iter
     All directives are assessed together, because the effect of one depends on the others.
     """
     data = state.data
+    yield from _find_risks_of_data_files(spec, state)
     if state.destination_has_data:
         yield Risk(
             "REDIS_DATA_PATH_IN_USE",
@@ -80,6 +81,16 @@ def find_risks_of_new_settings(spec: InstanceSpec, state: InstanceState) -> Iter
         _find_blocked_write_risks,
     ):
         yield from assess(change)
+
+
+def _find_risks_of_data_files(spec: InstanceSpec, state: InstanceState) -> Iterator[Risk]:
+    """Yield a risk unless the server will start with all of its data, from its own files or from a running member."""
+    survey, problem = state.survey, state.survey.problem
+    has_peer = state.view is not None and any(each.keys for each in state.view.nodes.values())
+    if problem and survey.is_blocked:
+        yield Risk(problem.code, f"On {spec.host}, {problem.problem}.", f"{problem.remedy}.")
+    elif problem and survey.loss and (not has_peer or problem.code == "REDIS_VOLUME_MISSING"):
+        yield Risk(problem.code, f"On {spec.host}, {problem.problem}. {survey.loss}", survey.alternative, spec.host)
 
 
 def _find_risks_of_data_path_change(change: _Change) -> Iterator[Risk]:

@@ -14,6 +14,7 @@ from ..acl import Permissions
 from ..cluster.state import NodeView
 from ..data_files import DataFiles
 from ..data_sets import DataSet, Origin
+from ..loading import Survey
 from ..source_spec import Following, SourceState
 from ..topology import Decision, NodeState, View
 
@@ -56,6 +57,8 @@ class InstanceState:
     persistence_errors: dict[str, str] = field(default_factory=dict)
     data: DataFiles | None = None
     has_data_files: bool = False
+    # Whether a start would load the best copy. If a stopped server needs a repair, `data` describes its result.
+    survey: Survey = field(default_factory=Survey)
     # See compare_data_files_with_last_shutdown() in start_guard/state.py.
     data_origin: Origin = "unknown"
     # Whether an empty, running server would move to data files that contain keys.

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import os
 import re
 import time
 from collections.abc import Callable, Iterator
@@ -17,7 +18,7 @@ from ...host.interruption import require_active_run
 from ...host.logrotate import StartTimer
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from ...host.startup import RepairAccess
-from .. import acl, configuration, connection, data_files, flavors, runtime, tls, topology
+from .. import acl, configuration, connection, data_files, flavors, loading, runtime, tls, topology
 from ..connection import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
 from ..topology import Deployment, Node
@@ -233,8 +234,12 @@ class SwitchAof(InstanceStep):
 @dataclass(frozen=True)
 class RewriteAof(InstanceStep):
     code, hazard = "REDIS_REWRITE_AOF", Hazard(Effect.BLOCKS_WRITES)
+    # The defect of the AOF, or "" if a new setting needs the rewrite.
+    defect: str = ""
 
     def describe(self) -> str:
+        if self.defect:
+            return f"rewrite the AOF, because {self.defect}"
         return "rewrite the AOF so that the new configuration can load it"
 
     def find_risks(self, spec: InstanceSpec, state: InstanceState) -> Iterator[Risk]:
@@ -242,6 +247,24 @@ class RewriteAof(InstanceStep):
 
     def apply(self, target: Instance) -> None:
         persistence.rewrite_aof(target.client, target.state.current, target.state.wanted)
+
+
+@dataclass(frozen=True)
+class RepairDataFiles(InstanceStep):
+    code = "REDIS_REPAIR_DATA_FILES"
+    hazard = Hazard(Effect.DESTROYS_DATA, safeguard="It keeps all files, and the start that follows assesses the loss.")
+    survey: loading.Survey
+
+    def describe(self) -> str:
+        sources = ", ".join(dict.fromkeys(os.path.basename(each.path) for each in self.survey.segments))
+        rebuild = f", and rebuild the AOF from {sources}" if sources else ""
+        names = ", ".join(map(os.path.basename, self.survey.unusable))
+        return f"move {names} to {data_files.COPY_PREFIX}corrupt-* in the data directory{rebuild}"
+
+    def apply(self, target: Instance) -> None:
+        # systemd keeps restarting a server that has failed.
+        systemd.run_systemctl("stop", target.spec.unit)
+        loading.repair(target.state.current, self.survey)
 
 
 @dataclass(frozen=True)

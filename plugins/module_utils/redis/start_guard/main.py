@@ -35,22 +35,10 @@ RECOVERY_RETRY_SECONDS = 6
 RECOVERY_ATTEMPTS = 3
 
 
-def read_settings(path: str) -> dict[str, str]:
-    with fs.open(path, encoding="utf-8", errors="surrogateescape") as file:
-        text = configuration.expand_includes(file.read())
-    settings = {name: " ".join(words) for name, words, _line in configuration.parse_directives(text) if words}
-    # Elsewhere this key describes the modules that a server has loaded, not the text of a line.
-    settings.pop("loadmodule", None)
-    return settings | {
-        "replicaof": configuration.get_replicaof(text),
-        "appendonly": settings.get("appendonly", "no").lower(),
-    }
-
-
 class Guard:
     def __init__(self, unit: str) -> None:
         self.unit, self.job = unit, state.read_job(unit)
-        self.settings = read_settings(self.job.conf)
+        self.settings = configuration.read_settings(self.job.conf)
         self.messages: list[str] = []
 
     def log(self, finding: Finding) -> None:
@@ -246,7 +234,7 @@ def resume_candidacy_in_background(unit: str) -> None:
         return
 
     def load_peers() -> Peers:
-        return Peers(job.host, state.read_job(unit).members, read_settings(job.conf))
+        return Peers(job.host, state.read_job(unit).members, configuration.read_settings(job.conf))
 
     # The caller may be waiting for the end of the output.
     null = fs.open_descriptor(os.devnull, os.O_RDWR)

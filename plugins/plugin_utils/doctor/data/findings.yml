@@ -18,7 +18,7 @@ __doctor_causes:
   redis_down: [
     HOST_UNREACHABLE, REDIS_MISSING, REDIS_FAILED, REDIS_STOPPED, REDIS_START_BLOCKED, REDIS_DATA_CORRUPT, REDIS_PORT_TAKEN,
     REDIS_NOT_LISTENING, REDIS_PORT_BLOCKED, REDIS_HANGS, REDIS_PAUSED, REDIS_BUSY, REDIS_MAX_CLIENTS, REDIS_REJECTS, REDIS_LOADING,
-    REDIS_PROTECTED, REDIS_PASSWORD_REFUSED
+    REDIS_PROTECTED, REDIS_PASSWORD_REFUSED, REDIS_DATA_IGNORED, REDIS_DATA_INACCESSIBLE, REDIS_VOLUME_MISSING
   ]
   sentinel_down: [
     HOST_UNREACHABLE, SENTINEL_MISSING, SENTINEL_FAILED, SENTINEL_STOPPED, SENTINEL_PORT_TAKEN, SENTINEL_NOT_LISTENING,
@@ -82,7 +82,11 @@ __doctor_findings:
     caused_by: [disk, REDIS_CONF_BROKEN]
   REDIS_STOPPED: {severity: critical, topic: Connection refused, means: the unit is stopped, warning_on_replica: true}
   REDIS_START_BLOCKED: {severity: critical, topic: Connection refused, means: the start guard has blocked the start, warning_on_replica: true}
-  REDIS_DATA_CORRUPT: {severity: critical, topic: Connection refused, means: the server cannot load its RDB or AOF files, warning_on_replica: true}
+  REDIS_DATA_CORRUPT: {severity: critical, topic: Connection refused, means: "the server cannot load its RDB file, AOF or nodes.conf", warning_on_replica: true}
+  REDIS_DATA_IGNORED: {severity: critical, topic: Connection refused, means: a start would ignore a file that has other data, warning_on_replica: true}
+  REDIS_DATA_INACCESSIBLE: {severity: critical, topic: Connection refused, means: the server's user cannot use a data file, warning_on_replica: true}
+  REDIS_VOLUME_MISSING: {severity: critical, topic: Connection refused, means: the volume of the data directory is not mounted, warning_on_replica: true}
+  REDIS_AOF_DAMAGED: {severity: critical, topic: Connection refused, means: a running server could not load its AOF after a restart, warning_on_replica: true}
   REDIS_RESTARTED:
     severity: warning
     topic: Connection refused

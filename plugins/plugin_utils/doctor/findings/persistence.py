@@ -19,7 +19,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
             yield case.make_finding(
                 "FORK_SLOW", host, text, evidence, "cat /sys/kernel/mm/transparent_hugepage/enabled"
             )
-        if state.may_write is False and _has_persistence(state.config):
+        if state.may_write is False and not case.evidence[host].redis_data and _has_persistence(state.config):
             text = f"The server has no write permission for {instance.data_dir}."
             fix = case.format_reprovision_command(host)
             yield case.make_finding("DISK_NOT_WRITABLE", host, text, {"directory": instance.data_dir}, fix)

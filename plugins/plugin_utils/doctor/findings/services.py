@@ -48,10 +48,10 @@ def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceSta
         name = "Patroni" if isinstance(server, Node) and server.has_ha else part.value
         fix = case.format_reprovision_command(host, part=part)
         yield case.make_finding(f"{part.name}_MISSING", host, f"{name} is not installed.", {"unit": server.unit}, fix)
+    elif isinstance(state, RedisState) and (problem := startup.describe_data_problem(case, host, state)):
+        yield problem
     elif isinstance(state, RedisState) and state.blocked:
         yield startup.describe_blocked_start(case, host, state.blocked)
-    elif isinstance(state, RedisState) and state.corruption:
-        yield startup.describe_corrupt_data_file(case, case.get_instance(host), state.corruption)
     else:
         yield from _check_unit_state(case, host, server, state)
     # Indirect and generated units are started by another unit.

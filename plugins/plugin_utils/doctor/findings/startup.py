@@ -5,13 +5,15 @@ from __future__ import annotations
 import posixpath
 from collections.abc import Iterator
 
-from ....module_utils.doctor.startup import Corruption
-from ....module_utils.redis import data_files
+from ....module_utils.doctor.redis import RedisState
+from ....module_utils.host.quoting import format_extra_variable
+from ....module_utils.redis import loading
+from ....module_utils.redis.instance.health import select_persistence_errors
 from ....module_utils.redis.start_guard.state import BlockedStart
 from ...citus.spec import Node
 from ...redis.spec import Instance, Sentinel
 from ..diagnosis import Diagnosis, DoctorFinding, get_part, quote_shell_argument
-from . import members, replication
+from . import replication
 
 
 def check_next_start(case: Diagnosis, host: str, server: Instance | Sentinel | Node) -> Iterator[DoctorFinding]:
@@ -49,49 +51,39 @@ def describe_blocked_start(case: Diagnosis, host: str, blocked: BlockedStart) ->
     return case.make_finding("REDIS_START_BLOCKED", host, text, {"reason": blocked.message, "recovery": recovery}, fix)
 
 
-def describe_corrupt_data_file(case: Diagnosis, instance: Instance, corruption: Corruption) -> DoctorFinding:
-    """Any suggested command that changes the data files preserves the original files first."""
-    unit, entries = quote_shell_argument(instance.unit), " ".join(map(quote_shell_argument, corruption.entries))
-    template = quote_shell_argument(f"{instance.data_dir}/{data_files.COPY_PREFIX}corrupt-XXXXXX")
-    # As root, the commands would follow links that the server has planted.
-    as_server = f"runuser -u {instance.flavor.name} --"
-    prepare, start = f"systemctl stop {unit} && kept=$({as_server} mktemp -d {template})", f"systemctl start {unit}"
-    program, file = (
-        f"{as_server} {instance.flavor.name}-check-{corruption.format}",
-        quote_shell_argument(corruption.file),
+def describe_data_problem(case: Diagnosis, host: str, state: RedisState) -> DoctorFinding | None:
+    """Only a run changes the data files, because it compares them with the other members' data and keeps them."""
+    if not (found := case.evidence[host].redis_data):
+        return None
+    problem, instance = found.problem, case.get_instance(host)
+    fix, recovery = (
+        case.format_reprovision_command(host),
+        "The run keeps the files, and starts the server with its data.",
     )
-    is_redundant = instance.name in replication.find_replica_hosts(case)
-    if instance.mode.linked and not is_redundant and not corruption.has_guard:
-        fix = f"{program} {file}"
-        recovery = "Without the start guard, this server could overwrite its replicas. Promote a replica first."
-    elif _has_running_peer_with_data(case, instance, is_redundant):
-        fix = f'{prepare} && {as_server} mv {entries} "$kept" && {start}'
-        recovery = "The command moves the files aside. The server then copies the data from a running member."
-    elif corruption.format == "aof":
-        fix = f'{prepare} && {as_server} cp -a {entries} "$kept" && {program} --fix {file} && {start}'
-        recovery = (
-            "The command keeps a copy and, after a prompt, truncates the AOF. All writes after the damaged position "
-            "are lost. If a stopped member has the data, start it instead and rerun the doctor."
+    if problem.code == "REDIS_AOF_DAMAGED":
+        # While the disk is full, a rewrite would fail.
+        if not (state.later and loading.has_settled_aof(state.later)) or select_persistence_errors(state.later):
+            return None
+        fix, recovery = (
+            case.format_cli(host, "bgrewriteaof"),
+            "Do not restart the server until the rewrite has finished.",
         )
-    else:
-        fix = f"{program} {file}"
-        recovery = (
-            "An RDB file cannot be repaired. Start a member that has the data and rerun the doctor, or move the "
-            "files aside, start the server and restore a backup (docs/recovery/redis-restore.md)."
-        )
-    evidence = {"error": corruption.error, "recovery": recovery}
-    return case.make_finding(
-        "REDIS_DATA_CORRUPT", instance.name, f"Redis cannot load {corruption.file}.", evidence, fix
-    )
+    elif found.is_blocked:
+        # The server may have chosen the path of a file, so no command changes its owner.
+        path = quote_shell_argument(str(problem.values.get("mount") or problem.values["path"]))
+        fix, recovery = f"mount {path}" if "mount" in problem.values else f"namei --long {path}", f"{problem.remedy}."
+    elif found.loss and (problem.code == "REDIS_VOLUME_MISSING" or not _has_running_peer_with_data(case, instance)):
+        fix = case.format_reprovision_command(host, format_extra_variable("cistern_confirm", host))
+        recovery = f"{found.loss} The run keeps the files. {found.alternative}"
+        if found.is_ambiguous:
+            fix, recovery = "", f"{found.alternative} Otherwise run `{fix}`. {found.loss}"
+    text = f"On {host}, {problem.problem}."
+    return case.make_finding(problem.code, host, text, {"recovery": recovery}, fix)
 
 
-def _has_running_peer_with_data(case: Diagnosis, instance: Instance, is_redundant: bool) -> bool:
-    """Whether another running server in the deployment holds a copy of the instance's data."""
+def _has_running_peer_with_data(case: Diagnosis, instance: Instance) -> bool:
+    """Whether a run would find the instance's data on another member. It cannot query a stopped node's cluster."""
     deployment = case.find_deployment(instance)
-    if not deployment or not deployment.traits.linked:
+    if not deployment or not deployment.traits.replicated or deployment.traits.has_slots:
         return False
-    if deployment.traits.has_slots:
-        # A primary with a running replica becomes redundant at the automatic failover.
-        cluster = members.merge_cluster_views(case, deployment)
-        return is_redundant and not (cluster and cluster.has_uncovered_slots())
     return any(info.keys for info in replication.collect_info_by_host(case, deployment).values())

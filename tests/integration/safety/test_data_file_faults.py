@@ -1,0 +1,213 @@
+"""Every fault of one or two data files ends with the best intact copy, or with a decision for the operator.
+
+Each case follows either a run or the doctor's printed fixes. The servers run as a second user, so the tests need root.
+"""
+
+import grp
+import itertools
+import os
+import pwd
+import shutil
+
+import local_host
+import local_start_guard
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
+from local_deployment import Deployment
+from local_doctor import diagnose_deployment, run_suggested_command
+from local_host import ModuleFailed
+from waiting import wait_for
+
+pytestmark = pytest.mark.root
+USER = pwd.getpwnam("nobody")
+PATTERNS = {
+    "manifest": "appendonlydir/*.manifest",
+    "base": "appendonlydir/*.base.rdb",
+    "incr": "appendonlydir/*.incr.aof",
+    "dump": "dump.rdb",
+    "nodes": "nodes*.conf",
+}
+FAULTS = {
+    "missing": os.unlink,
+    "empty": lambda path: os.truncate(path, 0),
+    "truncated": lambda path: os.truncate(path, path.stat().st_size // 4),
+    "root": lambda path: (os.chown(path, 0, 0), path.chmod(0o600)),
+}
+# The base file has the first keys. After a crash, the snapshot lacks the last ones.
+IN_BASE, IN_OLD_SNAPSHOT, ALL = 100, 200, 300
+BUSY = ("aof_rewrite_in_progress", "aof_rewrite_scheduled", "master_sync_in_progress")
+DECISIONS = {"REDIS_DATA_CORRUPT", "REDIS_DATA_IGNORED", "REDIS_DATA_INACCESSIBLE"}
+
+
+def list_cases(names, required=None):
+    """Return each {file: fault} for one or two of the files, optionally only those with the `required` file."""
+    return [
+        pytest.param(dict(zip(files, faults)), id="+".join(map("-".join, zip(files, faults))))
+        for count in (1, 2)
+        for files in itertools.combinations(names, count)
+        if required in (None, *files)
+        for faults in itertools.product(FAULTS, repeat=count)
+    ]
+
+
+DATA_CASES = list_cases([*PATTERNS][:-1])
+
+
+@pytest.fixture(autouse=True)
+def second_user(monkeypatch, without_systemd):
+    for module in (local_host, local_start_guard, flavors):
+        monkeypatch.setattr(module, "USER", USER.pw_name)
+    monkeypatch.setattr(local_host, "GROUP", grp.getgrgid(USER.pw_gid).gr_name)
+
+
+def create(network, size, mode, **variables):
+    """Return a deployment, and a primary with ALL keys."""
+    config = {"appendonly": True, "appendfsync": "always", "save": ["3600 1"]}
+    deployment = Deployment(
+        network, size, redis_mode=mode, redis_config=config, redis_start_guard_timeout=0, **variables
+    )
+    for each in deployment.instances:
+        each.service.popen_options |= {"user": USER.pw_uid, "group": USER.pw_gid, "extra_groups": []}
+        for directory in (each.data_directory, each.log_file.parent, each.config_file.parent):
+            os.chown(directory, USER.pw_uid, USER.pw_gid)
+    deployment.converge()
+    server = next(each for each in deployment.instances if each.is_primary())
+    tag = next(each for each in range(100) if mode != "cluster" or serves(server, f"{{{each}}}"))
+    steps = [(0, IN_BASE, "BGREWRITEAOF"), (IN_BASE, IN_OLD_SNAPSHOT, "SAVE"), (IN_OLD_SNAPSHOT, ALL, "PING")]
+    for first, last, command in steps:
+        wait_until_idle(server)
+        with server.client().pipeline(transaction=False) as pipeline:
+            for number in range(first, last):
+                pipeline.set(f"{{{tag}}}{number}", number)
+            pipeline.execute_command(command).execute()
+    for each in deployment.instances:
+        if each.is_replica_of(server):
+            wait_for(lambda each=each: each.call("DBSIZE") == ALL, 60)
+    return deployment, server
+
+
+def serves(server, key):
+    [own] = (each for each in server.call("CLUSTER NODES").values() if "myself" in each["flags"])
+    return any(int(each[0]) <= server.call("CLUSTER KEYSLOT", key) <= int(each[-1]) for each in own["slots"])
+
+
+def wait_until_idle(server):
+    wait_for(lambda: not any(map(server.call("INFO").get, BUSY)), 60)
+
+
+def damage(server, faults):
+    """Apply the faults. Return the content of each remaining file."""
+    paths = {name: next(server.data_directory.glob(pattern), None) for name, pattern in PATTERNS.items()}
+    for name, fault in faults.items():
+        FAULTS[fault](paths[name])
+    return {name: path.read_bytes() for name, path in paths.items() if path and path.exists()}
+
+
+def count_best_copy(faults, in_snapshot):
+    """A file that only has the wrong owner is intact."""
+    intact = {name for name in PATTERNS if faults.get(name, "root") == "root"}
+    return ALL if {"base", "incr"} <= intact else in_snapshot if "dump" in intact else IN_BASE * ("base" in intact)
+
+
+def run(deployment):
+    """Return the codes of the run's refusal, which are empty if it succeeds. Any other failure fails the test."""
+    try:
+        deployment.validate()
+    except ModuleFailed as refusal:
+        return {each.code for each in refusal.result["errors"]}
+    deployment.converge()
+    return set()
+
+
+def follow_doctor(deployment, server):
+    """Apply the printed fixes for the server until it runs. Return the codes that ask for a decision instead."""
+    tried = []
+    while not server.service.pid:
+        report = diagnose_deployment(deployment)
+        found = next(each for each in report.document["findings"] if each["host"] == server.name)
+        fix = found["fix"] or ""
+        if not fix or "cistern_confirm" in fix or found["id"] == "REDIS_DATA_INACCESSIBLE":
+            return {found["id"]}
+        assert fix not in tried, report.output
+        tried.append(fix)
+        if "ansible-playbook" not in fix:
+            try:
+                run_suggested_command(fix, server)
+            except AssertionError:
+                # The start guard may block a start. The doctor then has another fix.
+                assert "systemctl start" in fix
+        elif codes := run(deployment):
+            return codes
+    return set()
+
+
+def recover(deployment, server, route, faults, best):
+    """Follow the route, and make each decision. The server must serve the best copy, and keep the other files."""
+    before = damage(server, faults)
+    codes = follow_doctor(deployment, server) if route == "doctor" else run(deployment)
+    if "REDIS_DATA_INACCESSIBLE" in codes:
+        assert "root" in faults.values()
+        for path in server.data_directory.rglob("*"):
+            os.chown(path, USER.pw_uid, USER.pw_gid)
+        codes = follow_doctor(deployment, server) if route == "doctor" else run(deployment)
+    if codes:
+        assert not server.service.pid and codes <= DECISIONS, codes
+        assert damage(server, {}) == before
+        deployment.variables["cistern_confirm"] = server.name
+        assert not run(deployment)
+        kept = [path.read_bytes() for path in server.data_directory.rglob("*") if path.is_file()]
+        assert not [name for name in ("base", "incr", "dump") if before.get(name) and before[name] not in kept]
+    # To confirm REDIS_DATA_IGNORED is to give up the snapshot.
+    if "REDIS_DATA_IGNORED" not in codes:
+        wait_for(lambda: not server.call("INFO")["loading"] and server.call("DBSIZE") >= best, 20)
+    return codes
+
+
+@pytest.mark.parametrize("faults", DATA_CASES)
+@pytest.mark.parametrize(("route", "is_crash"), [("run", True), ("doctor", False)], ids=["run-crash", "doctor-stop"])
+def test_only_server_serves_its_best_copy(network, route, is_crash, faults):
+    deployment, server = create(network, 1, "standalone")
+    (server.service.kill if is_crash else server.service.stop)()
+    recover(deployment, server, route, faults, count_best_copy(faults, IN_OLD_SNAPSHOT if is_crash else ALL))
+    keys = server.call("DBSIZE")
+    wait_until_idle(server)
+    server.service.kill()
+    server.service.start()
+    assert server.call("DBSIZE") == keys
+
+
+@pytest.mark.parametrize("faults", DATA_CASES)
+def test_primary_recovers_all_keys_from_its_replica_without_a_decision(network, faults):
+    deployment, server = create(network, 2, "replication")
+    server.service.kill()
+    # With a peer, the doctor's fix is the run.
+    assert not recover(deployment, server, "doctor", faults, ALL)
+    assert [each.call("DBSIZE") for each in deployment.instances] == [ALL, ALL]
+
+
+@pytest.mark.parametrize("faults", list_cases(["nodes", "manifest"], required="nodes")[:8])
+@pytest.mark.parametrize("replicas", [0, 1])
+def test_cluster_node_rejoins_with_its_keys(network, replicas, faults):
+    deployment, server = create(network, 3 + 3 * replicas, "cluster", redis_cluster_replicas=replicas)
+    server.service.stop()
+    recover(deployment, server, "doctor", faults, ALL)
+    assert not run(deployment)
+    assert not diagnose_deployment(deployment).critical
+
+
+@pytest.mark.smoke
+def test_imports_a_snapshot_as_documented(network):
+    _other, source = create(network, 1, "standalone", name="old")
+    source.call("SET", "imported", 1)
+    source.call("SAVE")
+    deployment, server = create(network, 1, "standalone")
+    server.service.stop()
+    shutil.copy(source.data_directory / "dump.rdb", server.data_directory / "dump.rdb")
+    assert run(deployment) == {"REDIS_DATA_IGNORED"} == follow_doctor(deployment, server)
+
+    (server.data_directory / "appendonlydir").rename(server.data_directory / "appendonlydir.unused")
+    assert not run(deployment)
+    wait_until_idle(server)
+    server.service.kill()
+    server.service.start()
+    assert server.call("DBSIZE") == ALL + 1 and server.get_config("appendonly") == "yes"
