@@ -85,6 +85,7 @@ nav:
       - Recovery:
           - recovery/redis-backup.md
           - recovery/redis-restore.md
+          - recovery/redis-data-files.md
           - recovery/citus-backup.md
           - recovery/citus-restore.md
           - recovery/citus-copy.md

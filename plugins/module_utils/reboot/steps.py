@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -89,7 +90,9 @@ class Reboot(RebootStep):
         for each in target.redis:
             # The machine may have only a Sentinel of the deployment.
             for node in (node for node in each.members.nodes if node.host in target.hosts):
-                loading.ensure_loadable_aof(connection.connect_remote(node.address, node.port, [each.password], 10))
+                # The health check has reported a server that does not respond.
+                with contextlib.suppress(*connection.ERRORS):
+                    loading.ensure_loadable_aof(connection.connect_remote(node.address, node.port, [each.password], 10))
         fs.write_text(MARKER, str(read_boot()))
 
 

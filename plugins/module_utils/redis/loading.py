@@ -131,7 +131,7 @@ def _list_mount_points(path: str) -> set[str]:
     return {row[1].replace("\\040", " ").rstrip("/") for row in rows if len(row) > 1}
 
 
-def select_format(settings: Settings) -> Settings:
+def select_format(settings: Settings) -> dict[str, str]:
     """Return the settings with the value of appendonly that loads the newer files.
 
     redis.conf can be wrong after CONFIG SET or a manual edit.
@@ -140,7 +140,7 @@ def select_format(settings: Settings) -> Settings:
     with_aof = {**settings, "appendonly": "yes"}
     if aof > rdb and (settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data):
         return with_aof
-    return {**settings, "appendonly": "no"} if rdb and not aof else settings
+    return {**settings, "appendonly": "no"} if rdb and not aof else {**settings}
 
 
 def read_log(path: str) -> str:
@@ -188,7 +188,7 @@ def _compare_copies(settings: Settings, is_thorough: bool) -> Survey:
     defects = aof.defects if _uses_aof(settings) else [f"{dump} is damaged"]
     found = Survey(
         Finding("REDIS_DATA_CORRUPT", f"Redis cannot load all of its data: {'; '.join(defects)}"),
-        alternative="To use other files, put them in place and rerun. For backups, see docs/recovery/redis-restore.md.",
+        alternative="To use other files, put them in place and rerun. See docs/recovery/redis-data-files.md.",
         unusable=[*aof_files, *([] if has_snapshot else rdb_files)],
         segments=aof.segments,
         data=replayed,
@@ -442,15 +442,18 @@ def check_running_aof(settings: Settings, limit: float) -> Finding | None:
     # Other checks report a file that the server cannot use. A rewrite replaces the manifest and deletes files.
     with contextlib.suppress(OSError, fs.UnsafePath):
         manifest = _read_manifest(settings)
-        has_files = data_files.list_files(settings)[1]
-        defects = _read_aof(settings, limit).defects if has_files else ["its files are missing"]
+        files = data_files.list_files(settings)[1]
+        # Parsing so many commands would take longer than a rewrite.
+        if limit == math.inf and sum(files[path].st_size for path in files if path.endswith(".aof")) > LOAD_LIMIT_BYTES:
+            return Finding("REDIS_AOF_DAMAGED", "the AOF may be damaged, and has too many commands to check")
+        defects = _read_aof(settings, limit).defects if files else ["its files are missing"]
         if defects and manifest == _read_manifest(settings):
             return Finding("REDIS_AOF_DAMAGED", f"the next start could not load the AOF: {'; '.join(defects)}")
     return None
 
 
 def ensure_loadable_aof(client: Client) -> None:
-    """Before a planned stop, read a server's whole AOF, and rewrite it if it would not load. Raises RuntimeError."""
+    """Before a planned stop, rewrite a server's AOF unless it is shown to be loadable. Raises RuntimeError."""
     names = (*data_files.DEFAULTS, "appendonly")
     settings = {
         name: value

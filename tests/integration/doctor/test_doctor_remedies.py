@@ -6,6 +6,7 @@ import shlex
 import pytest
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment, run_suggested_command
+from local_host import ModuleFailed
 from local_keys import wait_for_keys
 from waiting import wait_for
 
@@ -66,18 +67,20 @@ def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, li
 
 
 def test_corrupt_aof_is_truncated_only_after_confirmation(network):
-    deployment, server = create(network, config=AOF)
+    deployment, server = create(network, config=AOF | {"save": []})
     original = corrupt(server, "appendonlydir/*.incr.aof")
     found = diagnose_deployment(deployment)
     assert found.critical == {("REDIS_DATA_CORRUPT", server.name), ("REDIS_PRIMARY_UNAVAILABLE", server.name)}, (
         found.output
     )
-    command = found.get_fix("REDIS_DATA_CORRUPT", server.name)
+    assert f"cistern_confirm={server.name}" in found.get_fix("REDIS_DATA_CORRUPT", server.name)
 
-    assert run_suggested_command(command, server, answer="n", check=False).returncode != 0
+    with pytest.raises(ModuleFailed, match="REDIS_DATA_CORRUPT"):
+        deployment.converge()
     assert original in [path.read_bytes() for path in server.data_directory.glob("appendonlydir/*")]
 
-    run_suggested_command(command, server, answer="y")
+    deployment.variables["cistern_confirm"] = server.name
+    deployment.converge()
     assert 0 < server.call("DBSIZE") < 500 and original in read_kept_files(server)
     server.service.stop()
     assert diagnose_deployment(deployment).critical == {
@@ -86,13 +89,12 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
     }
 
 
-def test_doctor_fix_leaves_a_corrupt_snapshot_in_place_if_it_is_the_only_copy_of_the_data(network):
+def test_run_leaves_a_corrupt_snapshot_in_place_if_it_is_the_only_copy_of_the_data(network):
     deployment, server = create(network)
     original = corrupt(server, "dump.rdb")
-    result = run_suggested_command(
-        diagnose_deployment(deployment).get_fix("REDIS_DATA_CORRUPT", server.name), server, check=False
-    )
-    assert "RDB ERROR DETECTED" in result.stdout
+    assert ("REDIS_DATA_CORRUPT", server.name) in diagnose_deployment(deployment).critical
+    with pytest.raises(ModuleFailed, match="REDIS_DATA_CORRUPT"):
+        deployment.converge()
     assert (server.data_directory / "dump.rdb").read_bytes() == original
 
 
@@ -108,7 +110,8 @@ def test_server_with_corrupt_data_files_recovers_all_keys_from_its_peer(network,
     found = diagnose_deployment(deployment)
     assert ("REDIS_DATA_CORRUPT", server.name) in found.of(severity), found.output
 
-    run_suggested_command(found.get_fix("REDIS_DATA_CORRUPT", server.name), server)
+    assert found.get_fix("REDIS_DATA_CORRUPT", server.name).endswith("cistern.core.redis -e cistern_target=cache")
+    deployment.converge()
 
     wait_for(lambda: replica.is_replica_of(primary), 60)
     wait_for_keys(deployment.instances, 500)

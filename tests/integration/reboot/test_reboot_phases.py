@@ -67,6 +67,17 @@ def test_standalone_server_needs_a_confirmation(network, save, code):
         run_phase(server, "vacate")
 
 
+def test_rewrites_an_aof_that_would_not_load(network):
+    [server] = Deployment(network, redis_config={"appendonly": True}).converge().instances
+    server.call("SET", "key", 1)
+    [increment] = server.data_directory.glob("appendonlydir/*.incr.aof")
+    with increment.open("r+b") as file:
+        file.write(b"damaged")
+    run_phase(server, "vacate", confirm=[server.name])
+    server.service.restart()
+    assert server.call("GET", "key") == "1"
+
+
 def test_plain_replication_keeps_its_primary_and_needs_its_replica(network):
     primary, replica = Deployment(network, 2, redis_mode="replication").converge().instances
     assert not run_phase(replica, "vacate")["changed"]

@@ -36,7 +36,8 @@ FAULTS = {
 # The base file has the first keys. After a crash, the snapshot lacks the last ones.
 IN_BASE, IN_OLD_SNAPSHOT, ALL = 100, 200, 300
 BUSY = ("aof_rewrite_in_progress", "aof_rewrite_scheduled", "master_sync_in_progress")
-DECISIONS = {"REDIS_DATA_CORRUPT", "REDIS_DATA_IGNORED", "REDIS_DATA_INACCESSIBLE"}
+DECISIONS = {"REDIS_DATA_CORRUPT", "REDIS_DATA_IGNORED", "REDIS_DATA_INACCESSIBLE", "CLUSTER_SHARD_LOST"}
+JOINING = "CLUSTER_JOINING_NODE_HAS_KEYS"
 
 
 def list_cases(names, required=None):
@@ -63,6 +64,7 @@ def second_user(monkeypatch, without_systemd):
 def create(network, size, mode, **variables):
     """Return a deployment, and a primary with ALL keys."""
     config = {"appendonly": True, "appendfsync": "always", "save": ["3600 1"]}
+    config |= {"cluster-node-timeout": 1500} if mode == "cluster" else {}
     deployment = Deployment(
         network, size, redis_mode=mode, redis_config=config, redis_start_guard_timeout=0, **variables
     )
@@ -115,7 +117,12 @@ def run(deployment):
         deployment.validate()
     except ModuleFailed as refusal:
         return {each.code for each in refusal.result["errors"]}
-    deployment.converge()
+    try:
+        deployment.converge()
+    except ModuleFailed as refusal:
+        # Only a running node shows that it has keys and no ID.
+        assert JOINING in str(refusal)
+        return {JOINING}
     return set()
 
 
@@ -153,7 +160,7 @@ def recover(deployment, server, route, faults, best):
     if codes:
         assert not server.service.pid and codes <= DECISIONS, codes
         assert damage(server, {}) == before
-        deployment.variables["cistern_confirm"] = server.name
+        deployment.variables["cistern_confirm"] = [server.name, deployment.name] if "nodes" in faults else server.name
         assert not run(deployment)
         kept = [path.read_bytes() for path in server.data_directory.rglob("*") if path.is_file()]
         assert not [name for name in ("base", "incr", "dump") if before.get(name) and before[name] not in kept]
@@ -185,14 +192,36 @@ def test_primary_recovers_all_keys_from_its_replica_without_a_decision(network, 
     assert [each.call("DBSIZE") for each in deployment.instances] == [ALL, ALL]
 
 
-@pytest.mark.parametrize("faults", list_cases(["nodes", "manifest"], required="nodes")[:8])
-@pytest.mark.parametrize("replicas", [0, 1])
-def test_cluster_node_rejoins_with_its_keys(network, replicas, faults):
-    deployment, server = create(network, 3 + 3 * replicas, "cluster", redis_cluster_replicas=replicas)
+@pytest.mark.parametrize("faults", list_cases([*PATTERNS], required="nodes"))
+def test_cluster_node_without_a_replica_rejoins_with_its_best_copy(network, faults):
+    deployment, server = create(network, 3, "cluster", redis_cluster_replicas=0)
     server.service.stop()
-    recover(deployment, server, "doctor", faults, ALL)
+    recover(deployment, server, "doctor", faults, count_best_copy(faults, ALL))
+    keys = server.call("DBSIZE")
+    if codes := run(deployment):
+        assert codes == {"CLUSTER_SHARD_LOST"}
+        deployment.variables["cistern_confirm"] = deployment.name
+        assert not run(deployment)
+    wait_for(lambda: not diagnose_deployment(deployment).critical, 60)
+    assert server.call("DBSIZE") == keys and server.is_primary()
+
+
+@pytest.mark.parametrize("faults", list_cases(["nodes"]) + DATA_CASES[:16])
+def test_cluster_node_with_a_replica_rejoins_after_the_failover(network, faults):
+    deployment, server = create(network, 6, "cluster", redis_cluster_replicas=1)
+    [replica] = [each for each in deployment.instances if each.is_replica_of(server)]
+    server.service.stop()
+    wait_for(replica.is_primary, 60)
+    if faults.get("nodes", "root") == "root":
+        recover(deployment, server, "doctor", faults, 0)
+    else:
+        damage(server, faults)
+        assert (follow_doctor(deployment, server) or run(deployment)) == {JOINING}
+        server.service.stop()
+        for path in [*server.data_directory.iterdir()]:
+            path.rename(server.host.make_directory("/srv") / path.name)
     assert not run(deployment)
-    assert not diagnose_deployment(deployment).critical
+    wait_for(lambda: (server.call("DBSIZE"), replica.call("DBSIZE")) == (ALL, ALL), 60)
 
 
 @pytest.mark.smoke

@@ -23,7 +23,6 @@ NO_ENDPOINTS = {"127.0.0.1 6379": "gone", "192.0.2.11 6379": "gone"}
 NO_HITS = {"keyspace_hits": 100, "keyspace_misses": 1900}
 SOCKET = {"port": 6379, "pid": 100, "program": "redis-server"}
 FOREIGN_SOCKET = {"port": 6379, "pid": 7, "program": "nc"}
-CORRUPTION = {"error": "Bad file format", "format": "aof", "file": "/data/appendonly.aof", "entries": []}
 CONF = "/etc/redis/redis.conf"
 
 
@@ -114,9 +113,9 @@ def kernel(container, **state):
             {"host": "redis2", "message": ["cache", "redis2", "redis3"]},
         ),
         (
-            override_redis_evidence(**STOPPED, corruption={**CORRUPTION, "has_guard": False}),
+            {"redis1": {"redis": STOPPED, "redis_data": {"problem": {"code": "REDIS_DATA_CORRUPT", "problem": "bad"}}}},
             "REDIS_DATA_CORRUPT",
-            {"severity": "critical", "fix": "runuser -u redis -- redis-check-aof /data/appendonly.aof"},
+            {"severity": "critical", "message": ["redis1"]},
         ),
         # With --limit, the role of a stopped server is unknown.
         ({"redis1": "gone", "redis2": {"redis": STOPPED}}, "REDIS_STOPPED", {"severity": "critical"}),

@@ -134,7 +134,11 @@ def validate_joining_nodes(
         serves = bool(slots) and all(owner[slot] == view.id for slot in slots)
         is_uncontested = was_member or all(served[slot] is None for slot in slots)
         if _is_primary_with_keys(view) and not (is_uncontested and serves):
-            raise LosesData(explain_joining_node_has_keys(hosts[endpoint], view.keys, cluster))
+            known = [entry for each in member_endpoints for entry in views[each].entries.values()]
+            had_other_id = not was_member and any(
+                each.endpoint == endpoint or "noaddr" in each.flags for each in known
+            )
+            raise LosesData(explain_joining_node_has_keys(hosts[endpoint], view.keys, cluster, had_other_id))
         foreign = [
             each.endpoint
             for name, each in view.entries.items()
@@ -155,10 +159,17 @@ def validate_joining_nodes(
             )
 
 
-def explain_joining_node_has_keys(host: str, keys: int, cluster: str) -> Finding:
+def explain_joining_node_has_keys(host: str, keys: int, cluster: str, had_other_id: bool = False) -> Finding:
+    """With `had_other_id`, the node may be a member that has lost its nodes.conf, and its keys the only copy."""
+    rejoin = (
+        "If the node has only lost its nodes.conf, keep its data files. Without a replica, rerun with "
+        f"-e cistern_confirm={cluster}, which gives the node its slots back and keeps its keys. With a replica, wait "
+        "until that has taken over and has the keys. Then, or for any other node: "
+    )
     return Finding(
         "CLUSTER_JOINING_NODE_HAS_KEYS",
         f"{host} holds {keys} keys and is not a member of {cluster}: joining would delete these keys",
+        f"{rejoin if had_other_id else ''}"
         "Remove the host from the inventory group, or stop its Redis server and move its data files and nodes.conf to "
         "another directory. If the keys are not needed, delete them with FLUSHALL",
         values={"host": host},

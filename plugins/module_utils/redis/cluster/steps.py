@@ -99,7 +99,8 @@ class ForgetNode(ClusterStep):
                 f"Node {self.node_id[:8]} ({self.node}), the primary for {format_ranges(self.slots)} of {spec.name}, "
                 "is gone or has lost its nodes.conf. It has no replica. If its slots are reassigned, their keys are "
                 "lost, except for keys that a running node still holds.",
-                "Bring the node back with its data directory, or reassign the slots and run "
+                "If it has only lost its nodes.conf, keep its data files and confirm: it rejoins with its keys. "
+                "Otherwise bring the node back with its data directory, or reassign the slots and run "
                 f"cistern.core.redis_restore -e cistern_target={spec.name} to list the backups to restore from.",
                 spec.name,
             )

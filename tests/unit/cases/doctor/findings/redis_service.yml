@@ -34,15 +34,12 @@ redis-data-corrupt:
           responds: false
           info: gone
           later: gone
-          corruption: {error: Wrong RDB checksum, format: rdb, file: /var/lib/redis/dump.rdb, entries: [/var/lib/redis/dump.rdb]}
+        redis_data: {problem: {code: REDIS_DATA_CORRUPT, problem: dump.rdb is damaged}, loss: It loses all.}
     findings:
       - redis2 REDIS_DATA_CORRUPT
     finding:
       severity: warning
-      message: [/var/lib/redis/dump.rdb]
-      fix: >-
-        systemctl stop redis-server.service && kept=$(runuser -u redis -- mktemp -d /var/lib/redis/cistern-kept-corrupt-XXXXXX)
-        && runuser -u redis -- mv /var/lib/redis/dump.rdb "$kept" && systemctl start redis-server.service
+      fix: [cistern.core.redis]
   quiet:
     have:
       redis2:
@@ -51,9 +48,106 @@ redis-data-corrupt:
           responds: false
           info: gone
           later: gone
-          corruption: null
     findings:
       - redis2 REDIS_FAILED
+
+redis-data-ignored:
+  fires:
+    have:
+      redis2:
+        redis:
+          unit: {active: activating, sub: auto-restart, pid: 0}
+          responds: false
+          info: gone
+          later: gone
+        redis_data: {problem: {code: REDIS_DATA_IGNORED, problem: dump.rdb is newer}}
+    findings:
+      - redis2 REDIS_DATA_IGNORED
+    finding:
+      severity: warning
+      fix: [cistern.core.redis]
+  quiet:
+    have:
+      redis2:
+        redis:
+          unit: {active: activating, sub: auto-restart, pid: 0}
+          responds: false
+          info: gone
+          later: gone
+    findings:
+      - redis2 REDIS_FAILED
+
+redis-data-inaccessible:
+  fires:
+    have:
+      redis2:
+        redis:
+          unit: {active: activating, sub: auto-restart, pid: 0}
+          responds: false
+          info: gone
+          later: gone
+        redis_data: {problem: {code: REDIS_DATA_INACCESSIBLE, problem: denied, values: {path: /data/dump.rdb}}, is_blocked: true}
+    findings:
+      - redis2 REDIS_DATA_INACCESSIBLE
+    finding:
+      severity: warning
+      fix: namei --long /data/dump.rdb
+  quiet:
+    have:
+      redis2:
+        redis:
+          unit: {active: activating, sub: auto-restart, pid: 0}
+          responds: false
+          info: gone
+          later: gone
+    findings:
+      - redis2 REDIS_FAILED
+
+redis-volume-missing:
+  fires:
+    have:
+      redis2:
+        redis:
+          unit: {active: activating, sub: auto-restart, pid: 0}
+          responds: false
+          info: gone
+          later: gone
+        redis_data: {problem: {code: REDIS_VOLUME_MISSING, problem: not mounted, values: {mount: /data}}, is_blocked: true}
+    findings:
+      - redis2 REDIS_VOLUME_MISSING
+    finding:
+      severity: warning
+      fix: mount /data
+  quiet:
+    have:
+      redis2:
+        redis:
+          unit: {active: activating, sub: auto-restart, pid: 0}
+          responds: false
+          info: gone
+          later: gone
+    findings:
+      - redis2 REDIS_FAILED
+
+redis-aof-damaged:
+  fires:
+    have:
+      redis2:
+        redis:
+          later: {aof_enabled: 1}
+        redis_data: {problem: {code: REDIS_AOF_DAMAGED, problem: zero bytes}}
+    findings:
+      - redis2 REDIS_AOF_DAMAGED
+    finding:
+      severity: warning
+      fix: [bgrewriteaof]
+  quiet:
+    have:
+      redis2:
+        redis:
+          later: {aof_enabled: 1, aof_rewrite_in_progress: 1}
+        redis_data: {problem: {code: REDIS_AOF_DAMAGED, problem: zero bytes}}
+    findings: []
 
 redis-disk-error.aof:
   fires:
