@@ -236,7 +236,7 @@ class Deployment:
                 instance.configure()
         results = self.configure()
         if self.variables["redis_mode"] == "cluster":
-            self.configure_cluster()
+            self.configure_cluster(confirm=self.instances[0].arguments()["confirm"])
         elif len(self.instances) > 1:
             self.configure("join")
         for instance, result in zip(self.instances, results):

@@ -171,12 +171,7 @@ def _compare_copies(settings: Settings, is_thorough: bool) -> Survey:
         return Survey(Finding("REDIS_DATA_CORRUPT", "the manifest of an unused AOF is invalid"), unusable=[*aof_files])
     aof = _read_aof(settings, limit) if aof_files else _Aof()
     is_sound = _uses_aof(settings) and not aof.defects
-    try:
-        has_snapshot = bool(rdb_files) and _uses_aof(settings) and bool(_find_rdb_end(settings, dump, limit))
-    except PermissionError:
-        if not is_sound:
-            raise
-        has_snapshot = False
+    has_snapshot = bool(rdb_files) and _uses_aof(settings) and bool(_find_rdb_end(settings, dump, limit))
     if is_sound and not has_snapshot:
         return Survey()
     snapshot = data_files.inspect_rdb_and_aof_files({**settings, "appendonly": "no"}, has_snapshot)

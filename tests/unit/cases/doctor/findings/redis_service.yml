@@ -39,7 +39,7 @@ redis-data-corrupt:
       - redis2 REDIS_DATA_CORRUPT
     finding:
       severity: warning
-      fix: [cistern.core.redis]
+      message: [dump.rdb]
   quiet:
     have:
       redis2:
@@ -65,7 +65,7 @@ redis-data-ignored:
       - redis2 REDIS_DATA_IGNORED
     finding:
       severity: warning
-      fix: [cistern.core.redis]
+      message: [dump.rdb]
   quiet:
     have:
       redis2:
@@ -140,7 +140,7 @@ redis-aof-damaged:
       - redis2 REDIS_AOF_DAMAGED
     finding:
       severity: warning
-      fix: [bgrewriteaof]
+      fix: redis-cli --askpass bgrewriteaof
   quiet:
     have:
       redis2:
