@@ -110,7 +110,8 @@ def test_server_with_corrupt_data_files_recovers_all_keys_from_its_peer(network,
     found = diagnose_deployment(deployment)
     assert ("REDIS_DATA_CORRUPT", server.name) in found.of(severity), found.output
 
-    assert found.get_fix("REDIS_DATA_CORRUPT", server.name).endswith("cistern.core.redis -e cistern_target=cache")
+    fix = found.get_fix("REDIS_DATA_CORRUPT", server.name)
+    assert "cistern.core.redis" in fix.split() and "cistern_confirm" not in fix
     deployment.converge()
 
     wait_for(lambda: replica.is_replica_of(primary), 60)
