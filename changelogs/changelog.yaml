@@ -23,6 +23,8 @@ releases:
           with Redis modules and several instances per machine.
         - Redis replicas that keep running on a full disk. After a restart, Sentinel
           does not promote them in place of a running primary until they have synchronized. After a power failure, they wait for a member with newer data.
+        - A comparison of a server's data files before a run starts or restarts it.
+          A repair uses the copy that loses least, and keeps the other files.
         - Live Redis configuration changes, rolling restarts, planned switchover,
           upgrades, online resharding and removal.
         - A switchover that completes although the old primary's disk is full, and

@@ -47,12 +47,45 @@ def test_rejects_a_port_in_use_and_an_invalid_bind_address_and_turning_off_rdb_s
 
 def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbook):
     snapshot, limit = "/var/lib/redis/dump.rdb", ["--limit", instance.name]
-    instance.run(f"systemctl stop {instance.unit}; echo 'no snapshot' > {snapshot}; chown redis: {snapshot}")
-    assert "Wrong signature trying to load DB" in playbook.run({}, limit, fails=True).output
+    newer = "REDIS9999 is a future format"
+    instance.run(f"systemctl stop {instance.unit}; echo '{newer}' > {snapshot}; chown redis: {snapshot}")
+    assert "handle RDB format version 9999" in playbook.run({}, limit, fails=True).output
     assert instance.host.run(f"systemctl is-active {instance.unit}").stdout.strip() == "inactive"
     instance.run(f"rm {snapshot}")
     playbook.run({}, limit)
     assert instance.redis().ping()
+
+
+def test_waits_for_the_volume_of_the_data_directory(instance, playbook):
+    selected, limit, data = {instance.name: instance}, ["--limit", instance.name], "/var/lib/redis"
+    write_test_keys(selected)
+    instance.run(
+        f"systemctl stop {instance.unit}; touch /etc/fstab; cp /etc/fstab /root/fstab; mv {data} /srv/volume; "
+        f"mkdir {data}; echo '/srv/volume {data} none bind,nofail' >> /etc/fstab; systemctl daemon-reload"
+    )
+    try:
+        run = playbook.run({"cistern_confirm": instance.name}, limit, fails=True)
+        assert Message("REDIS_VOLUME_MISSING", data) in run.messages and run.changed == 0
+        instance.run(f"systemctl start {instance.unit}")
+        assert count_keys(selected) == build_expected_counts(selected)
+        assert playbook.run({}, limit).changed == 0
+    finally:
+        instance.run(
+            f"systemctl stop {instance.unit}; umount {data}; cp /root/fstab /etc/fstab; systemctl daemon-reload; "
+            f"mv -T /srv/volume {data}; systemctl start {instance.unit}"
+        )
+
+
+def test_rebuilds_an_aof_whose_manifest_is_missing(instance, playbook):
+    selected, limit = {instance.name: instance}, ["--limit", instance.name]
+    durable = {"redis_host_config": {"appendonly": True}}
+    playbook.run(durable, limit)
+    write_test_keys(selected)
+    instance.run(f"systemctl stop {instance.unit}; rm /var/lib/redis/appendonlydir/*.manifest")
+    playbook.run(durable, limit)
+    assert count_keys(selected) == build_expected_counts(selected)
+    assert playbook.run(durable, limit).changed == 0
+    playbook.run({"cistern_confirm": instance.name}, limit)
 
 
 def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook, override):
