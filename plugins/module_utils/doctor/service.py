@@ -73,6 +73,14 @@ class Attempt:
 
 
 @dataclass(frozen=True)
+class FileLimit:
+    """RLIMIT_NOFILE of a process."""
+
+    soft: int
+    hard: int
+
+
+@dataclass(frozen=True)
 class ServiceState:
     unit: Unit
     sockets: list[Socket] = field(default_factory=list)
@@ -98,6 +106,8 @@ class ServerState(ServiceState):
     responds: bool = False
     # Of a running server that does not respond: its state as in ps(1).
     process: str = ""
+    # Of such a server, if it has no free file descriptor.
+    reached_limit: FileLimit | None = None
     # {client address: connections}, if the server may be rejecting some.
     clients: dict[str, int] = field(default_factory=dict)
 
@@ -160,7 +170,21 @@ def add_process_state(state: S, port: int) -> S:
     if state.responds or not state.unit.pid:
         return state
     found = re.search(r"^State:\s+(\w)", fs.read_text_or_empty(f"/proc/{state.unit.pid}/status"), re.MULTILINE)
-    return replace(state, process=found[1] if found else "", clients=count_clients(port))
+    limit = find_reached_file_limit(state.unit.pid)
+    return replace(state, process=found[1] if found else "", reached_limit=limit, clients=count_clients(port))
+
+
+def find_reached_file_limit(pid: int) -> FileLimit | None:
+    """Return the limit of a process that uses every descriptor number below it."""
+    found = re.search(r"^Max open files +(\d+) +(\d+)", fs.read_text_or_empty(f"/proc/{pid}/limits"), re.MULTILINE)
+    if not found:
+        return None
+    limit = FileLimit(soft=int(found[1]), hard=int(found[2]))
+    try:
+        used = sum(int(name) < limit.soft for name in fs.listdir(f"/proc/{pid}/fd"))
+    except OSError:
+        return None
+    return limit if used >= limit.soft else None
 
 
 def select_sockets(sockets: list[Socket], port: int, unit: Unit) -> list[Socket]:

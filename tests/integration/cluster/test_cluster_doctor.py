@@ -1,5 +1,8 @@
 """The doctor reports the faults of a Redis Cluster, and nothing else."""
 
+import itertools
+
+from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.slots import compute_key_slot
 from local_doctor import diagnose_deployment
 from messages import Message
 
@@ -16,6 +19,23 @@ def cluster_findings(cluster):
 
 def test_doctor_has_no_findings_for_a_healthy_cluster(cluster):
     assert cluster_findings(cluster) == set()
+
+
+def test_doctor_has_no_warnings_for_a_durable_cluster(cluster):
+    primary = cluster.primaries()[0]
+    client, policy = primary.client(), primary.call("CONFIG GET", "maxmemory-policy")["maxmemory-policy"]
+    slot = cluster.slots(primary)[0]
+    tag = next(f"{{{number}}}" for number in itertools.count() if compute_key_slot(b"%d" % number) == slot)
+    keys = [f"{tag}job:{number}" for number in range(2000)]
+    client.config_set("maxmemory-policy", "noeviction")
+    try:
+        client.mget(keys)
+        client.mset(dict.fromkeys(keys, 1))
+        found = diagnose_deployment(cluster.deployment)
+    finally:
+        client.delete(*keys)
+        client.config_set("maxmemory-policy", policy)
+    assert not found.critical | found.of("warning"), found.output
 
 
 def test_doctor_reports_slots_left_in_migrating_state(cluster):

@@ -249,7 +249,7 @@ def test_documented_thresholds_match_the_defaults():
         ({"machine": {"container": True, "kernel": {"vm.overcommit_memory": "0"}}}, ("KERNEL_OVERCOMMIT", "note")),
         ({"redis": {"later": {"rejected_connections": 3}}}, ("CLIENTS_REJECTED", "critical")),
         (
-            {"redis": {"later": {"maxmemory_policy": "noeviction", "db0": "keys=900,expires=1,avg_ttl=1"}}},
+            {"redis": {"later": {"maxmemory_policy": "volatile-lru", "db0": "keys=900,expires=1,avg_ttl=1"}}},
             ("KEYS_WITHOUT_TTL", "warning"),
         ),
     ],

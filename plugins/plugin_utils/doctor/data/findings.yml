@@ -18,12 +18,12 @@ __doctor_causes:
   redis_down: [
     HOST_UNREACHABLE, REDIS_MISSING, REDIS_FAILED, REDIS_STOPPED, REDIS_START_BLOCKED, REDIS_DATA_CORRUPT, REDIS_PORT_TAKEN,
     REDIS_NOT_LISTENING, REDIS_PORT_BLOCKED, REDIS_HANGS, REDIS_PAUSED, REDIS_BUSY, REDIS_MAX_CLIENTS, REDIS_REJECTS, REDIS_LOADING,
-    REDIS_PROTECTED, REDIS_PASSWORD_REFUSED, REDIS_DATA_IGNORED, REDIS_DATA_INACCESSIBLE, REDIS_VOLUME_MISSING
+    REDIS_PROTECTED, REDIS_PASSWORD_REFUSED, REDIS_DATA_IGNORED, REDIS_DATA_INACCESSIBLE, REDIS_VOLUME_MISSING, REDIS_FILE_LIMIT
   ]
   sentinel_down: [
     HOST_UNREACHABLE, SENTINEL_MISSING, SENTINEL_FAILED, SENTINEL_STOPPED, SENTINEL_PORT_TAKEN, SENTINEL_NOT_LISTENING,
     SENTINEL_PORT_BLOCKED, SENTINEL_HANGS, SENTINEL_REJECTS, SENTINEL_PROTECTED, SENTINEL_PASSWORD_REFUSED, SENTINEL_NOT_MONITORING,
-    CERTIFICATE_EXPIRED
+    SENTINEL_FILE_LIMIT, CERTIFICATE_EXPIRED
   ]
   outage: [
     REDIS_PRIMARY_UNAVAILABLE, REDIS_MULTIPLE_PRIMARIES, REDIS_NOT_SERVING, REDIS_DISK_ERROR, REDIS_OUT_OF_MEMORY,
@@ -102,6 +102,7 @@ __doctor_findings:
     warning_on_replica: true
     caused_by: [CERTIFICATE_EXPIRED]
   REDIS_HANGS: {severity: critical, topic: Connection refused, means: the server accepts connections but does not respond, warning_on_replica: true}
+  REDIS_FILE_LIMIT: {severity: critical, topic: Connection refused, means: the server has no free file descriptor, warning_on_replica: true}
   REDIS_NOT_SERVING: {severity: critical, topic: Connection refused, means: a test read or write on a primary fails, fails_run: true}
   REDIS_PAUSED: {severity: critical, topic: Connection refused, means: CLIENT PAUSE holds back all commands, warning_on_replica: true}
   REDIS_MAX_CLIENTS: {severity: critical, topic: Connection refused, means: the server rejects connections at maxclients, warning_on_replica: true}
@@ -152,7 +153,7 @@ __doctor_findings:
   MEMORY_EVICTING: {severity: note, topic: Memory, means: keys were evicted during a one-second sample}
   MEMORY_FRAGMENTED: {severity: warning, topic: Memory, means: memory fragmentation is high}
   MEMORY_SWAPPED: {severity: warning, topic: Memory, means: part of the server's memory is swapped out}
-  KEYS_WITHOUT_TTL: {severity: note, topic: Memory, means: many keys have no TTL; a warning if the policy cannot evict them}
+  KEYS_WITHOUT_TTL: {severity: note, topic: Memory, means: many keys of a cache have no TTL; a warning with a volatile-* policy}
 
   # Persistence
   REDIS_DISK_ERROR:
@@ -214,7 +215,7 @@ __doctor_findings:
   REDIS_PROXY_OUTDATED: {severity: warning, topic: Connection refused, means: the proxy's servers differ from the inventory}
 
   # Hit rate
-  HIT_RATE_LOW: {severity: warning, topic: High miss rate, means: the hit rate is low; the finding names the likely cause}
+  HIT_RATE_LOW: {severity: warning, topic: High miss rate, means: the hit rate of a cache is low; the finding names the likely cause}
 
   # Replication
   REDIS_PRIMARY_UNAVAILABLE:
@@ -286,6 +287,7 @@ __doctor_findings:
     means: "the Sentinel responds locally, but its peers cannot reach it; a firewall is the likely cause"
     caused_by: [CERTIFICATE_EXPIRED]
   SENTINEL_HANGS: {severity: warning, topic: Sentinel, means: the Sentinel accepts connections but does not respond}
+  SENTINEL_FILE_LIMIT: {severity: warning, topic: Sentinel, means: the Sentinel has no free file descriptor}
   SENTINEL_REJECTS:
     severity: warning
     topic: Sentinel
@@ -401,7 +403,7 @@ __doctor_findings:
     topic: Application
     means: a login, a test read or a test write fails on the application's path
     caused_by: [REDIS_PROXY_DOWN, REDIS_PROXY_NO_PRIMARY]
-    caused_by_peer: [outage, REDIS_BUSY, REDIS_MAX_CLIENTS]
+    caused_by_peer: [outage, REDIS_BUSY, REDIS_MAX_CLIENTS, REDIS_FILE_LIMIT]
     caused_by_primary: [ACL_DEFAULT_USER_RESTRICTED]
   ENV_NOT_PRIMARY:
     severity: critical

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ....module_utils.doctor.redis import RedisState
-from ....module_utils.doctor.service import TIMED_OUT, ServerState
+from ....module_utils.doctor.service import TIMED_OUT, FileLimit, ServerState
 from ....module_utils.host import versions
 from ...redis.deployments import Deployment
 from ...redis.spec import Instance, Sentinel
@@ -28,6 +28,8 @@ from .replication import find_primaries, find_replica_hosts
 
 PASSWORD_VARIABLES = {Part.REDIS: "redis_password", Part.SENTINEL: "redis_sentinel_password"}
 MAX_LISTED_CLIENTS = 5
+# The lowest LimitNOFILE of the units.
+MIN_OPEN_FILES = 65535
 PASSWORD_CHANGED = "The login was changed at runtime. If you know the new one, use it to undo that. Otherwise restart."
 
 
@@ -66,6 +68,8 @@ def _check_login(case: Diagnosis, server: Instance | Sentinel, state: ServerStat
         yield case.make_finding(f"{part.name}_PROTECTED", host, text, reply, case.format_reprovision_command(host))
     elif state.login == "busy" and isinstance(state, RedisState):
         yield _describe_busy_script(case, host, state)
+    elif state.reached_limit and state.process != "T":
+        yield _describe_file_limit(case, server, state, state.reached_limit)
     elif isinstance(state, RedisState) and _has_reached_maxclients(state):
         evidence = {
             "reply": state.reply or state.error,
@@ -77,6 +81,24 @@ def _check_login(case: Diagnosis, server: Instance | Sentinel, state: ServerStat
         yield case.make_finding("REDIS_MAX_CLIENTS", host, text, evidence, _format_client_count(case.get_port(server)))
     elif not state.responds and (state.process == "T" or any(each.connects for each in state.endpoints.values())):
         yield _describe_unresponsive_server(case, server, state)
+
+
+def _describe_file_limit(
+    case: Diagnosis, server: Instance | Sentinel, state: ServerState, limit: FileLimit
+) -> DoctorFinding:
+    """The kernel completes the handshake, and the server retries accept() in a loop, as if it ran a long command."""
+    part, wanted = get_part(server), max(2 * limit.soft, MIN_OPEN_FILES)
+    # Raising the hard limit needs CAP_SYS_RESOURCE.
+    limits = f"{min(wanted, limit.hard)}:" if limit.hard >= 2 * limit.soft > 0 else f"{wanted}:{wanted}"
+    evidence = {
+        "limit": f"{limit.soft} open files",
+        **_describe_clients(state),
+        "recovery": "The fix raises the limit of the running process, until its next start. Then look for a client "
+        f"that leaks connections, and for a drop-in that lowers LimitNOFILE in `systemctl cat {server.unit}`.",
+    }
+    text = f"{part.value} has no free file descriptor, so it cannot accept connections or open files."
+    fix = f"prlimit --pid {state.unit.pid} --nofile={limits}"
+    return case.make_finding(f"{part.name}_FILE_LIMIT", server.name, text, evidence, fix)
 
 
 def _has_reached_maxclients(state: RedisState) -> bool:

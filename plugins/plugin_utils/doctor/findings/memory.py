@@ -27,6 +27,11 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     yield from _check_total_maxmemory_fits_ram(case)
 
 
+def is_cache(info: Info) -> bool:
+    """Whether a server may evict keys. In a store or a queue, permanent keys and lookups of absent keys are normal."""
+    return info.get_text("maxmemory_policy", "") != "noeviction"
+
+
 def suggest_maxmemory(case: Diagnosis, host: str, may_lower: bool = False) -> tuple[Details, str]:
     """Suggest a maxmemory that exceeds the memory in use and fits in RAM. Return (details, shell command).
 
@@ -108,7 +113,7 @@ def _check_maxmemory_and_eviction(case: Diagnosis, host: str, state: RedisState)
             evicted=f"{evicted} keys in {state.seconds} s, {total} in total",
         )
     keys, permanent = info.keys, info.keys - info.expiring_keys
-    if keys >= limits.keys_without_ttl_keys and permanent > limits.keys_without_ttl_ratio * keys:
+    if is_cache(info) and keys >= limits.keys_without_ttl_keys and permanent > limits.keys_without_ttl_ratio * keys:
         # Only the allkeys-* policies evict keys without a TTL.
         severity = None if info.get_text("maxmemory_policy").startswith("allkeys-") else Severity.WARNING
         evidence = {"keys": f"{keys} keys", "without a TTL": f"{permanent} keys ({format_percent(permanent, keys)})"}

@@ -9,7 +9,7 @@ from ....module_utils.host.findings import Severity
 from ....module_utils.host.formatting import format_size
 from ....module_utils.redis.info import Info
 from ..diagnosis import Details, Diagnosis, DoctorFinding, format_duration, format_percent
-from .memory import suggest_maxmemory
+from .memory import is_cache, suggest_maxmemory
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
@@ -84,7 +84,7 @@ def _check_load(case: Diagnosis, host: str, state: RedisState) -> Iterator[Docto
 def _check_hit_rate(case: Diagnosis, host: str, info: Info) -> Iterator[DoctorFinding]:
     hits = info.get_int("keyspace_hits")
     lookups = hits + info.get_int("keyspace_misses")
-    if lookups < case.limits.hit_rate_lookups or hits >= case.limits.hit_rate * lookups:
+    if not is_cache(info) or lookups < case.limits.hit_rate_lookups or hits >= case.limits.hit_rate * lookups:
         return
     evicted, expired = info.get_int("evicted_keys"), info.get_int("expired_keys")
     # A replica also counts replicated deletions as commands, but has no lookups.

@@ -269,6 +269,39 @@ redis-failed:
             active: reloading
             sub: reload
 
+redis-file-limit:
+  fires:
+    have:
+      redis2:
+        redis:
+          responds: false
+          login: ''
+          error: timed out
+          process: R
+          reached_limit: {soft: 1024, hard: 1024}
+          info: gone
+          later: gone
+          config: gone
+    findings:
+      - redis2 REDIS_FILE_LIMIT
+    finding:
+      severity: warning
+      evidence: [1024]
+      fix: 'prlimit --pid 100 --nofile=65535:65535'
+  quiet:
+    have:
+      redis2:
+        redis:
+          responds: false
+          login: ''
+          error: timed out
+          process: R
+          info: gone
+          later: gone
+          config: gone
+    findings:
+      - redis2 REDIS_HANGS
+
 redis-hangs:
   fires:
     have:

@@ -135,6 +135,34 @@ sentinel-failover-in-progress:
               flags:
                 - master
 
+sentinel-file-limit:
+  fires:
+    have:
+      redis2:
+        sentinel:
+          responds: false
+          login: ''
+          error: timed out
+          process: R
+          reached_limit: {soft: 1024, hard: 4096}
+          monitors: {cache: gone}
+    findings:
+      - redis2 SENTINEL_FILE_LIMIT
+    finding:
+      evidence: [1024]
+      fix: 'prlimit --pid 100 --nofile=4096:'
+  quiet:
+    have:
+      redis2:
+        sentinel:
+          responds: false
+          login: ''
+          error: timed out
+          process: R
+          monitors: {cache: gone}
+    findings:
+      - redis2 SENTINEL_HANGS
+
 sentinel-hangs:
   fires:
     have:
