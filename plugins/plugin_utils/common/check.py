@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+import re
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ansible.module_utils.common.validation import check_type_list
 
@@ -75,11 +76,10 @@ DATA_SAFETY_CODES = {
 }
 # Refusals of module_utils/host/fs.py.
 UNSAFE_PATH_CODES = {"FILE_LINK_FOREIGN", "FILE_LINK_UNTRUSTED", "FILE_NOT_REGULAR"}
-# Errors about the state of a running server, which no change of the inventory fixes.
-UNAVAILABLE_CODES = {
-    *("REDIS_REQUESTS_REFUSED", "REDIS_NO_RESPONSE", "REDIS_CONNECTION_CLOSED", "REDIS_SHUTDOWN_TIMEOUT"),
-    *("REDIS_PRIMARY_REFUSING", "SENTINEL_FAILOVER_PENDING", "SENTINEL_FAILOVER_IN_PROGRESS"),
-}
+# A subject such as "redis_port (hosts.yml:3)" or "maxmemory in redis_config".
+VARIABLE_SUBJECT = re.compile(r"(?:^| in )(?:redis|citus|cistern|cache|app_env|monitoring)_\w")
+# Errors in the controller's CAs and certificates. They prevent signing, but leave the topology valid.
+CERTIFICATE_CODES = ("TLS_CA_", "TLS_CERT_", "TLS_FILE_", "TLS_KEY_")
 
 
 class InventoryCheck(Action):
@@ -112,9 +112,15 @@ class InventoryCheck(Action):
             *self.inventory.find_global_variable_errors(),
             *(each for each in findings if each.is_critical),
         ]
-        if errors:
-            return build_failure_result(errors, [each for each in findings if not each.is_critical])
-        return {"changed": False, "warnings": format_all(findings), **records.dump(self.build_result() or {})}
+        if not all(is_tolerated(each, bool(args.get("diagnosing"))) for each in errors):
+            warnings = [each for each in findings if not each.is_critical]
+            return build_failure_result(errors, warnings, task_vars["groups"]["all"] if args.get("machines") else ())
+        return {
+            "changed": False,
+            "warnings": format_all(each for each in findings if not each.is_critical),
+            **({"tolerated": [*map(records.dump, errors)]} if errors else {}),
+            **records.dump(self.build_result() or {}),
+        }
 
     def validate(self) -> Iterable[Finding]:
         """Return the errors, which are the critical findings, and the warnings."""
@@ -136,6 +142,11 @@ class InventoryCheck(Action):
         """Return those of the role's `tags` whose tasks this run includes, in check mode too."""
         inherited = {self.ROLE, *self._task.tags} - {"always"}
         return {tag for tag in tags if are_tasks_selected(self.vars, {tag, *inherited})}
+
+
+def is_tolerated(finding: Finding, is_diagnosing: bool) -> bool:
+    """Whether a run continues despite a finding. The doctor signs no certificate, and reports such errors itself."""
+    return not finding.is_critical or (is_diagnosing and finding.code.startswith(CERTIFICATE_CODES))
 
 
 def require_removal_confirmation(variables: HostVariables, name: str, data_variable: str) -> Iterator[Finding]:
@@ -196,23 +207,36 @@ def require_tags(hosts: Iterable[str], problem: str, tags: Iterable[str]) -> Ite
         yield Finding("TAG_PREREQUISITE_SKIPPED", f"{problem}, and this run skips the tasks that do so", remedy, names)
 
 
-def build_failure_result(errors: Sequence[Finding], warnings: Sequence[Finding] = ()) -> TaskData:
+def _is_about_variable(error: Finding, hosts: Collection[str]) -> bool:
+    # A server that validates a whole file does not name the variable.
+    if error.code.startswith("VAR_") or error.code.endswith("_CONFIG_REJECTED"):
+        return True
+    return bool(VARIABLE_SUBJECT.search(error.subject)) and error.subject.partition(", ")[0] not in hosts
+
+
+def build_failure_result(
+    errors: Sequence[Finding], warnings: Sequence[Finding] = (), inspected: Collection[str] = ()
+) -> TaskData:
     """Return the failed task result for validation errors. Data-loss errors are listed under their own heading.
+
+    `inspected` has the inventory's hosts if the check follows their inspection. The inventory alone has then passed
+    an earlier check, so an error is about the servers' state unless it is about a variable.
 
     `validation_errors` is {heading: messages}. They are not in `msg`, which ansible-core 2.19 and later print twice.
     `warnings` are shown only with data-loss errors, so that the operator sees them before confirming a risk.
     """
     risks = format_all(each for each in errors if each.code in DATA_SAFETY_CODES)
     unsafe = format_all(each for each in errors if each.code in UNSAFE_PATH_CODES)
-    outages = format_all(each for each in errors if each.code in UNAVAILABLE_CODES)
-    mistakes = [text for text in format_all(errors) if text not in risks + unsafe + outages]
+    others = [each for each in errors if each.code not in DATA_SAFETY_CODES | UNSAFE_PATH_CODES]
+    states = format_all(each for each in others if inspected and not _is_about_variable(each, inspected))
+    mistakes = [text for text in format_all(others) if text not in states]
     sections = {
         Finding("INVENTORY_INVALID", f"The inventory has {format_count(len(mistakes), 'error')}."): mistakes,
         Finding(
             "DATA_AT_RISK", f"The run was refused due to {format_count(len(risks), 'risk')} to the servers' data."
         ): risks,
         Finding("HOST_PATHS_UNSAFE", f"The run was refused due to {format_count(len(unsafe), 'unsafe path')}."): unsafe,
-        Finding("SERVERS_UNAVAILABLE", "The run was refused, because it cannot inspect every server."): outages,
+        Finding("SERVERS_NOT_READY", "The run was refused due to the servers' current state."): states,
     }
     return {
         "failed": True,

@@ -21,7 +21,6 @@ OPERATIONS = {"restore", "removal", "switchover", "promotion", "reboot", "failov
     [
         ([MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN"]),
         ([Finding("FILE_NOT_REGULAR", "text")] * 2, ["HOST_PATHS_UNSAFE", "FILE_NOT_REGULAR"]),
-        ([Finding("REDIS_NO_RESPONSE", "text")], ["SERVERS_UNAVAILABLE", "REDIS_NO_RESPONSE"]),
         ([RISK], ["DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
         ([RISK, MISTAKE], ["INVENTORY_INVALID", "VAR_UNKNOWN", "DATA_AT_RISK", "REDIS_SETTING_EVICTS_KEYS"]),
     ],
@@ -29,6 +28,24 @@ OPERATIONS = {"restore", "removal", "switchover", "promotion", "reboot", "failov
 def test_inventory_mistakes_and_data_loss_risks_are_reported_under_separate_headings(errors, codes):
     result = check.build_failure_result(errors)
     assert result["failed"] and extract_codes(result["validation_errors"].items()) == codes
+
+
+@pytest.mark.parametrize(
+    ("code", "subject", "heading"),
+    [
+        ("CLUSTER_FAILOVER_PENDING", "deployment redis_feed", "SERVERS_NOT_READY"),
+        ("REDIS_NO_RESPONSE", "redis_1", "SERVERS_NOT_READY"),
+        ("CITUS_NODE_FAILED", "redis_1, db2", "SERVERS_NOT_READY"),
+        ("CITUS_RESTORE_IN_PROGRESS", "", "SERVERS_NOT_READY"),
+        ("REDIS_CONFIG_REJECTED", "hz in redis_config (hosts.yml:3)", "INVENTORY_INVALID"),
+        ("CITUS_CONFIG_REJECTED", "", "INVENTORY_INVALID"),
+        ("TLS_CA_LOST", "citus_ca_dir", "INVENTORY_INVALID"),
+        ("REDIS_RESTART_UNSAFE", "redis_1", "DATA_AT_RISK"),
+    ],
+)
+def test_error_found_by_inspecting_hosts_is_an_inventory_error_only_if_it_is_about_a_variable(code, subject, heading):
+    result = check.build_failure_result([Finding(code, "text", subject=subject)], inspected=["redis_1", "db2"])
+    assert extract_codes(result["validation_errors"].items()) == [heading, code]
 
 
 def test_every_data_loss_error_is_reported_under_the_data_at_risk_heading():
