@@ -9,6 +9,19 @@
 # Exits with 2 if a finding is critical, and with 0 otherwise. Variables: docs/reference/doctor.md. Page: docs/diagnosis/doctor.md.
 # Tags: doctor.
 
+- name: Invalidate the previous report
+  hosts: all,localhost
+  gather_facts: false
+  tasks:
+    - name: Mark the JSON report as incomplete until this run replaces it
+      cistern.core.doctor:
+        json: "{{ doctor_json }}"
+        incomplete: true
+      run_once: true
+      check_mode: false
+      when: doctor_json is defined
+      tags: [doctor]
+
 - name: Check the inventory groups
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}

@@ -34,6 +34,7 @@ class ActionModule(InventoryCheck):
             confirmed=[str(name).strip() for name in check_type_list(self.vars.get("cistern_confirm") or [])],
             observed=Register(args.get("observed", Register.CITUS_OBSERVED)) if args.get("machines") else None,
             replaces_data=bool(args.get("replaces_data")),
+            is_diagnosing=bool(args.get("diagnosing")),
             is_own_play=self.is_own_play,
             applies_tasks=self.will_apply_tagged_tasks(TAGS),
             tags=self.select_tags(check.TAGS),

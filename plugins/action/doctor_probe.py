@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import time
 
 from ansible.errors import AnsibleError
@@ -14,12 +15,12 @@ from ..plugin_utils.model.doctor import Doctor
 
 
 class ActionModule(Action):
-    """Takes no options. The results of redis_check and citus_check provide the topology."""
+    """Takes only `clients_only`. The results of redis_check and citus_check provide the topology."""
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         doctor = Doctor(hostvars.resolve_host_variables(self._templar, task_vars, "doctor"))
         try:
-            spec = doctor.describe_probe()
+            spec = dataclasses.replace(doctor.describe_probe(), clients_only=bool(args.get("clients_only")))
         except AnsibleError as error:
             return {"changed": False, "msg": str(hostvars.describe_template_error(error).about("a variable"))}
         sent = time.time()

@@ -15,6 +15,10 @@ description:
 author: Cistern (@cistern)
 version_added: 1.0.0
 options:
+  diagnosing:
+    description: Whether to return errors in the controller's CAs and certificates as C(tolerated), instead of failing.
+    type: bool
+    default: false
   machines:
     description: Whether to also validate the inventory against the observed state of the hosts.
     type: bool

@@ -16,6 +16,10 @@ options:
     description: Path of a JSON file on the controller for the findings. If empty, no file is written.
     type: str
     required: true
+  incomplete:
+    description: Whether to only write a file with the finding C(DOCTOR_INCOMPLETE), and the errors of a rescued task.
+    type: bool
+    default: false
 """
 EXAMPLES = r"""
 - name: Report the findings

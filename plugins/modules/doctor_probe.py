@@ -3,7 +3,7 @@
 
 import locale
 
-from ..module_utils.doctor.observe import ProbeResult, observe_host
+from ..module_utils.doctor.observe import ProbeResult, observe_host, probe_clients
 from ..module_utils.doctor.spec import ProbeSpec
 from ..module_utils.host import fs
 from ..module_utils.host.findings import Finding
@@ -23,6 +23,7 @@ description:
 author: Cistern (@cistern)
 version_added: 1.0.0
 options:
+  clients_only: {description: Whether to only test that clients can read and write., type: bool, default: false}
   directories: {description: Directories whose disk usage is reported., type: list, elements: path, default: []}
   redis:
     description: The host's Redis instance.
@@ -138,7 +139,7 @@ def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     locale.setlocale(locale.LC_MESSAGES, "C")  # libpq errors are classified by their English text.
     try:
-        result = observe_host(module.options)
+        result = (probe_clients if module.options.clients_only else observe_host)(module.options)
     except fs.UnsafePath as error:
         result = ProbeResult(refusal=Finding.from_error("HOST_PATHS_UNSAFE", error))
     module.exit_json(result, changed=False)

@@ -17,6 +17,10 @@ options:
     description: Whether to warn about applications that log in as an administrator.
     type: bool
     default: false
+  diagnosing:
+    description: Whether to return errors in the controller's CAs and certificates as C(tolerated), instead of failing.
+    type: bool
+    default: false
   machines:
     description:
       - Whether to also validate the state observed on the hosts.

@@ -161,6 +161,11 @@ def describe_module_crash(result: Variables) -> str:
     return "".join(re.findall(r"^[\w.]+(?:Error|Exception)\b.*", output, re.MULTILINE)[-1:]).strip()
 
 
+def is_task_timeout(message: str) -> bool:
+    """Whether a task's `timeout` caused this error. Older versions of ansible-core report it only in the message."""
+    return "Timed out after " in message or "failed to execute in the expected time frame" in message
+
+
 def unpack_callback_result(result: Any) -> tuple[str, Variables]:
     """Return the host's name and the task's result from the argument of a callback."""
     return (result.host.get_name(), result.result) if HAS_DATA_TAGGING else (result._host.get_name(), result._result)

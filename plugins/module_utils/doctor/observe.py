@@ -24,6 +24,14 @@ T = TypeVar("T")
 
 
 @dataclass(frozen=True)
+class Probes:
+    """The problems that a run's health checks find from this host. None for a check that the host did not make."""
+
+    redis: list[Finding] | None = None
+    citus: list[Finding] | None = None
+
+
+@dataclass(frozen=True)
 class Evidence:
     """The state of a machine and its services. It contains no secrets. A service is None unless it was inspected."""
 
@@ -43,6 +51,8 @@ class Evidence:
     start_obstacles: dict[str, list[Finding]] = field(default_factory=dict)
     # Why the Redis instance's next start would fail or forget data.
     redis_data: startup.DataProblem | None = None
+    # With the option `clients_only`, it replaces the state of the machine and its servers.
+    probes: Probes | None = None
 
 
 @dataclass(frozen=True)
@@ -62,12 +72,10 @@ class ProbeResult:
 def observe_host(spec: ProbeSpec) -> ProbeResult:
     """Inspect the host's services concurrently, so that their timeouts do not add up. Raises fs.UnsafePath."""
     began, sockets = time.time(), service.list_listening_sockets()
-    # A host may be in the group `app` only for its proxy.
-    has_only_proxy = spec.proxy and spec.app and not fs.lexists(os.path.dirname(spec.app.path))
     # These fork or switch the process's user, which is unsafe while other threads run.
     obstacles = _find_start_obstacles(spec)
     redis_data = startup.find_data_problem(spec.redis) if spec.redis else None
-    app = application.check_env_file_and_connections(spec.app) if spec.app and not has_only_proxy else None
+    app = _check_application(spec)
     cluster_health = citus.check_cluster(spec.citus) if spec.citus else None
     logs = [each.log for each in (spec.redis, spec.sentinel, spec.citus) if each and each.log]
     with ThreadPoolExecutor(max_workers=5) as pool:
@@ -78,9 +86,7 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
         of_etcd = pool.submit(citus.collect_etcd_state, spec.etcd) if spec.etcd else None
     instance, monitor = _get_result(of_redis), _get_result(of_sentinel)
     skipped = {"redis": spec.redis and not instance, "sentinel": spec.sentinel and not monitor}
-    proxy = check_proxies(spec.proxy) if spec.proxy else []
-    # Another program could listen on the port of a stopped proxy, and must not receive a password.
-    listeners = [] if any(each.code == "REDIS_PROXY_DOWN" for each in proxy) else spec.listeners
+    proxy, listeners = _check_proxies(spec, app)
     evidence = Evidence(
         machine=of_machine.result(),
         redis=instance,
@@ -89,14 +95,38 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
         citus=_get_result(of_citus),
         etcd=_get_result(of_etcd),
         proxy=proxy,
-        listeners=application.probe_listeners(
-            [each for each in listeners if not app or each.endpoint not in app.redis]
-        ),
+        listeners=listeners,
         needs_redis_py=[name for name, is_skipped in skipped.items() if is_skipped],
         start_obstacles=obstacles,
         redis_data=redis_data,
     )
     return ProbeResult(evidence, began=began, ended=time.time())
+
+
+def probe_clients(spec: ProbeSpec) -> ProbeResult:
+    """Only test whether clients can read and write, on a host that is too slow for observe_host()."""
+    app = _check_application(spec)
+    proxy, listeners = _check_proxies(spec, app)
+    probes = Probes(
+        citus=citus.check_cluster(spec.citus) if spec.citus else None,
+        redis=redis.check_deployment(spec.redis).health if spec.redis else None,
+    )
+    return ProbeResult(Evidence(app=app, proxy=proxy, listeners=listeners, probes=probes))
+
+
+def _check_application(spec: ProbeSpec) -> AppState | None:
+    # A host may be in the group `app` only for its proxy.
+    has_only_proxy = spec.proxy and spec.app and not fs.lexists(os.path.dirname(spec.app.path))
+    return application.check_env_file_and_connections(spec.app) if spec.app and not has_only_proxy else None
+
+
+def _check_proxies(spec: ProbeSpec, app: AppState | None) -> tuple[list[Finding], dict[str, ClientAttempt]]:
+    """Return the fields `proxy` and `listeners` of Evidence."""
+    problems = check_proxies(spec.proxy) if spec.proxy else []
+    # Another program could listen on the port of a stopped proxy, and must not receive a password.
+    listeners = [] if any(each.code == "REDIS_PROXY_DOWN" for each in problems) else spec.listeners
+    untested = [each for each in listeners if not app or each.endpoint not in app.redis]
+    return problems, application.probe_listeners(untested)
 
 
 def _find_start_obstacles(spec: ProbeSpec) -> dict[str, list[Finding]]:

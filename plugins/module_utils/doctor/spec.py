@@ -122,3 +122,4 @@ class ProbeSpec:
     etcd: EtcdServer | None = None
     proxy: Annotated[ProxySpec, OPAQUE] | None = None
     listeners: list[Listener] = field(default_factory=list)
+    clients_only: bool = False

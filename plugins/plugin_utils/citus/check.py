@@ -16,7 +16,13 @@ from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.host.packages import Package
 from ..ansible_compat import Variables
 from ..common import certificates
-from ..common.check import find_hosts_that_skipped_role, list_excluded_hosts, require_removal_confirmation, require_tags
+from ..common.check import (
+    find_hosts_that_skipped_role,
+    is_tolerated,
+    list_excluded_hosts,
+    require_removal_confirmation,
+    require_tags,
+)
 from ..common.client_cas import check_redis_and_citus_use_separate_cas
 from ..common.hostvars import HostVariables
 from ..common.results import Register
@@ -65,6 +71,8 @@ class Request:
     tags: Collection[str] = TAGS
     # Whether a restore is about to replace the data of all nodes, which may therefore be lost or damaged.
     replaces_data: bool = False
+    # Whether the doctor reads the result.
+    is_diagnosing: bool = False
 
 
 def validate(variables: HostVariables, request: Request) -> tuple[list[Finding], CitusCheck | None]:
@@ -83,7 +91,7 @@ def validate(variables: HostVariables, request: Request) -> tuple[list[Finding],
         hosts = _Hosts(cluster, result, variables, request, request.observed)
         more, result = hosts.validate(has_errors=_has_errors(findings))
         findings, observed = [*findings, *more], hosts.observed
-    if _has_errors(findings):
+    if not all(is_tolerated(each, request.is_diagnosing) for each in findings):
         return findings, None
     return findings, dataclasses.replace(result, verifier=_select_verifier(result, observed, variables, request))
 

@@ -77,6 +77,7 @@ class Register(str, enum.Enum):
     APP_ENV_RESTARTED = "__app_env_restarted"
 
     DOCTOR_PROBE = "__doctor_probe_result"
+    DOCTOR_CLIENT_PROBE = "__doctor_client_probe_result"
 
     VERIFY_REDIS_PROXY = "__verify_redis_proxy"
     VERIFY_CITUS_PROXY = "__verify_citus_proxy"

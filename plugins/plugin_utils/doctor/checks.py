@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from ...module_utils.host.findings import Finding
 from .causes import order_by_cause
-from .diagnosis import Cause, Diagnosis, DoctorFinding, Problem, load_definitions
+from .diagnosis import CONTROLLER, Cause, Diagnosis, DoctorFinding, Problem, load_definitions
 from .findings import (
     access,
     application,
@@ -24,6 +24,7 @@ from .findings import (
     services,
     sessions,
     shards,
+    uninspected,
     updates,
     users,
     writes,
@@ -52,7 +53,20 @@ def collect_findings(case: Diagnosis) -> list[DoctorFinding]:
         for each in module.collect_findings(case)
         if (each.code, each.subject) not in reported
     ]
-    return order_by_cause(case, shared + own)
+    found = [uninspected.judge(case, each, shared + own) for each in shared + own]
+    return [*map(_describe_controller_error, case.controller_errors), *order_by_cause(case, found)]
+
+
+def _describe_controller_error(error: Finding) -> DoctorFinding:
+    problem = dataclasses.replace(error, remedy="").text
+    evidence: dict[str, str | list[str]] = {"recovery": error.remedy} if error.remedy else {}
+    return DoctorFinding(error.code, f"{problem.removesuffix('.')}.", subject=CONTROLLER, evidence=evidence)
+
+
+def describe_incomplete_run(errors: list[str]) -> DoctorFinding:
+    """Return the only finding of a run that has not reached its report. `errors` are the reasons, if known."""
+    text = "The doctor has failed or has not finished, so the health of the hosts is unknown."
+    return DoctorFinding("DOCTOR_INCOMPLETE", text, subject=CONTROLLER, evidence={"errors": errors} if errors else {})
 
 
 def _is_redundant(finding: Finding, replicas: set[str]) -> bool:

@@ -23,6 +23,7 @@ from ...module_utils.host.endpoint import convert_to_connect_address
 from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.redis import acl
 from ...module_utils.redis.topology import Node
+from .. import ansible_compat
 from ..citus import spec
 from ..citus.result import CitusCheck
 from ..common import role_files
@@ -36,6 +37,8 @@ CATALOG = pathlib.Path(__file__).parent / "data/findings.yml"
 
 # {label: a line or a list of lines}
 Details = Mapping[str, "str | list[str]"]
+# The host of the findings about the inventory and the files on the controller.
+CONTROLLER = "localhost"
 # Its arguments are an address and a port.
 PORT_TEST = "timeout -v 5 bash -c 'true </dev/tcp/$0/$1 && echo open'"
 
@@ -156,6 +159,10 @@ class HostEvidence(Evidence):
     refusal: Finding | None = None
     clock: ClockOffset | None = None
 
+    @property
+    def has_timed_out(self) -> bool:
+        return self.state == "failed" and ansible_compat.is_task_timeout(self.error)
+
 
 @dataclass(frozen=True)
 class Diagnosis:
@@ -168,6 +175,8 @@ class Diagnosis:
     evidence: Mapping[str, HostEvidence]
     deployments: Mapping[str, Deployment]
     cluster: CitusCheck | None = None
+    # The errors that the validation found in the CAs and certificates on the controller.
+    controller_errors: list[Finding] = field(default_factory=list)
 
     def make_finding(
         self, code: str, host: str, problem: str, evidence: Details, fix: str, severity: Severity | None = None

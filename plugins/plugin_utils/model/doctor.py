@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+from dataclasses import dataclass, field, replace
 
 from ansible.errors import AnsibleError
 
@@ -24,6 +25,7 @@ from ...module_utils.doctor.spec import (
 )
 from ...module_utils.host.certificate import Certificate
 from ...module_utils.host.endpoint import convert_to_connect_address
+from ...module_utils.host.findings import Finding
 from ...module_utils.redis import tls
 from ...module_utils.redis.proxy import USER as PROXY_USER
 from ..app_env import dotenv, env_file
@@ -40,6 +42,13 @@ from . import etcd
 from .app_env import Client
 from .citus_proxy import CitusProxy
 from .redis_proxy import RedisProxy
+
+
+@dataclass(frozen=True)
+class _Validation:
+    """The part of the results of redis_check and citus_check that the option `diagnosing` adds."""
+
+    tolerated: list[Finding] = field(default_factory=list)
 
 
 class Doctor(Client):
@@ -61,6 +70,7 @@ class Doctor(Client):
 
     def build_diagnosis(self, inventory_options: str, limits: Limits) -> Diagnosis:
         hosts = self["ansible_play_hosts_all"]
+        checks = [self.results.get(each, _Validation) for each in (Register.REDIS_CHECK, Register.CITUS_CHECK)]
         return Diagnosis(
             inventory=inventory_options,
             limits=limits,
@@ -68,7 +78,11 @@ class Doctor(Client):
             evidence={host: self._read_evidence(host) for host in hosts},
             deployments=self.deployments,
             cluster=self.cluster,
+            controller_errors=list(dict.fromkeys(error for each in checks if each for error in each.tolerated)),
         )
+
+    def has_timed_out(self) -> bool:
+        return self._read_result(Register.DOCTOR_PROBE, self.host).has_timed_out
 
     def read_services(self, host: str) -> HostServices:
         variables = self.inventory[host]
@@ -125,8 +139,15 @@ class Doctor(Client):
         return set(self.groups["redis"])
 
     def _read_evidence(self, host: str) -> HostEvidence:
+        evidence = self._read_result(Register.DOCTOR_PROBE, host)
+        if not evidence.has_timed_out:
+            return evidence
+        probed = self._read_result(Register.DOCTOR_CLIENT_PROBE, host)
+        return replace(evidence, app=probed.app, proxy=probed.proxy, listeners=probed.listeners, probes=probed.probes)
+
+    def _read_result(self, register: Register, host: str) -> HostEvidence:
         try:
-            result = self.results.get(Register.DOCTOR_PROBE, ProbeResult, host)
+            result = self.results.get(register, ProbeResult, host)
         except AnsibleError as error:
             return HostEvidence(state="failed", error=error.message[:300])
         if result and result.refusal:
@@ -134,7 +155,7 @@ class Doctor(Client):
         if result and result.evidence:
             clock = ClockOffset(least=result.ended - result.received, most=result.began - result.sent)
             return HostEvidence(**vars(result.evidence), clock=clock)
-        status = self.results.get_status(Register.DOCTOR_PROBE, host)
+        status = self.results.get_status(register, host)
         message = str(status and status.msg or "").strip().removeprefix("Task failed: ") or "the host was not probed"
         return HostEvidence(
             state="unreachable" if status and status.unreachable else "failed", error=message.splitlines()[0][:300]
@@ -240,4 +261,7 @@ class Doctor(Client):
         return EtcdServer([each.peer for each in members], Certificate(certificate, key, ca))
 
 
-SPECS = {"services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory()}
+SPECS = {
+    "services": lambda variables: Client(variables).detect_redis_and_citus_in_inventory(),
+    "has_timed_out": lambda variables: Doctor(variables).has_timed_out(),
+}

@@ -62,6 +62,7 @@ class Request:
     machines: bool = False
     offline: bool = False
     applications: bool = False
+    diagnosing: bool = False
     observed: Register = Register.REDIS_OBSERVED
     # See InventoryCheck.
     operation: str = ""

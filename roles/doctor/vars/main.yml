@@ -1,6 +1,7 @@
 ---
 # Derived values. See plugins/plugin_utils/model/doctor.py.
 __doctor_services: "{{ lookup('cistern.core.spec', 'doctor.services') }}"
+__doctor_has_timed_out: "{{ lookup('cistern.core.spec', 'doctor.has_timed_out') }}"
 
 # The default thresholds of the findings. Most names end in their unit.
 __doctor_thresholds:

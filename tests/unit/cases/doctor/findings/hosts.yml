@@ -167,9 +167,23 @@ host-not-inspected:
     findings:
       - redis3 HOST_NOT_INSPECTED
     finding:
+      # The probes of its peers succeed.
+      severity: warning
       evidence: [Timed out after 45 seconds.]
-      fix: ansible-playbook -i inventories/staging cistern.core.doctor -vvv --limit redis3
+      fix: ansible-playbook -i inventories/staging cistern.core.doctor -e doctor_timeout=300
   # A host outside --limit is not queried.
+  quiet:
+    have:
+      redis3: gone
+
+host-not-inspected.without-sudo:
+  fires:
+    have:
+      redis3: {state: failed, error: Missing sudo password, machine: gone, redis: gone, sentinel: gone, clock: gone}
+    findings:
+      - redis3 HOST_NOT_INSPECTED
+    finding:
+      fix: ansible-playbook -i inventories/staging cistern.core.doctor -vvv --limit redis3
   quiet:
     have:
       redis3: gone
