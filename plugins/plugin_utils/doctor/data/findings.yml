@@ -38,7 +38,10 @@ __doctor_causes:
 __doctor_findings:
   # Hosts
   HOST_UNREACHABLE: {severity: critical, topic: Hosts, means: Ansible cannot reach the host}
-  HOST_NOT_INSPECTED: {severity: critical, topic: Hosts, means: "the host could not be inspected: no Python, no sudo, or a timeout; a warning after a timeout if its clients work"}
+  HOST_NOT_INSPECTED:
+    severity: critical
+    topic: Hosts
+    means: "the host could not be inspected: no Python, no sudo, or a timeout; a warning after a timeout if its clients work"
   HOST_PATHS_UNSAFE: {severity: critical, topic: Hosts, means: the host was not inspected because a service user has replaced a path with a link}
   MACHINE_MEMORY_LOW: {severity: warning, topic: Hosts, means: the machine is almost out of memory}
   MEMORY_OOM_KILL: {severity: warning, topic: Hosts, means: the OOM killer has killed a process in the last 24 hours}
