@@ -223,7 +223,8 @@ def _contradicts(snapshot: DataFiles, replayed: DataFiles, aof: _Aof, is_later: 
 
 def _describe_disagreement(settings: Settings, snapshot: DataFiles, replayed: DataFiles) -> Survey:
     dump, (_rdb, aof) = data_files.get_path(settings, "dbfilename"), data_files.list_files(settings)
-    entry = os.path.commonpath([*aof]) if len(aof) > 1 else next(iter(aof))
+    single = data_files.get_path(settings, "appendfilename")
+    entry = single if single in aof else data_files.get_path(settings, "appenddirname")
     move = shlex.join(["runuser", "-u", flavors.USER, "--", "mv", "--backup=numbered", "-T", entry, f"{entry}.unused"])
     problem = (
         f"{dump} has {data_files.describe_data_size(snapshot)}, but Redis would load only the AOF, which has "
