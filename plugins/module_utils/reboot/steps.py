@@ -52,7 +52,7 @@ class SwitchOver(RebootStep):
 
 @dataclass(frozen=True)
 class Reboot(RebootStep):
-    """Checks that each AOF will load, and records that the reboot begins. The role runs ansible.builtin.reboot."""
+    """Checks that the data files will load, and records that the reboot begins. The role then reboots."""
 
     code = "REBOOT_MACHINE"
     hazard = Hazard(Effect.ANY)
@@ -92,7 +92,8 @@ class Reboot(RebootStep):
             for node in (node for node in each.members.nodes if node.host in target.hosts):
                 # The health check has reported a server that does not respond.
                 with contextlib.suppress(*connection.ERRORS):
-                    loading.ensure_loadable_aof(connection.connect_remote(node.address, node.port, [each.password], 10))
+                    client = connection.connect_remote(node.address, node.port, [each.password], 10)
+                    loading.ensure_loadable_files(client)
         fs.write_text(MARKER, str(read_boot()))
 
 

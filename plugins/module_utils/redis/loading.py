@@ -435,21 +435,22 @@ def has_settled_aof(info: Info) -> bool:
 
 def check_running_aof(settings: Settings, limit: float) -> Finding | None:
     """Return why a server that has_settled_aof() could not load it. Files above `limit` bytes get a quick check."""
-    # Other checks report a file that the server cannot use. A rewrite replaces the manifest and deletes files.
+    # Other checks report a file that the server cannot use. A rewrite that has just finished has replaced the files.
     with contextlib.suppress(OSError, fs.UnsafePath):
-        manifest = _read_manifest(settings)
         files = data_files.list_files(settings)[1]
         # Parsing so many commands would take longer than a rewrite.
         if limit == math.inf and sum(files[path].st_size for path in files if path.endswith(".aof")) > LOAD_LIMIT_BYTES:
             return Finding("REDIS_AOF_DAMAGED", "the AOF may be damaged, and has too many commands to check")
         defects = _read_aof(settings, limit).defects if files else ["its files are missing"]
-        if defects and manifest == _read_manifest(settings):
+        if defects and files.keys() == data_files.list_files(settings)[1].keys():
             return Finding("REDIS_AOF_DAMAGED", f"the next start could not load the AOF: {'; '.join(defects)}")
     return None
 
 
-def ensure_loadable_aof(client: Client) -> None:
-    """Before a planned stop, rewrite a server's AOF unless it is shown to be loadable. Raises RuntimeError."""
+def ensure_loadable_files(client: Client) -> None:
+    """Before a planned stop, write a new nodes.conf, and a new AOF unless it would load. Raises RuntimeError."""
+    if client.info("cluster").is_set("cluster_enabled"):
+        client.execute_command("CLUSTER", "SAVECONFIG")
     names = (*data_files.DEFAULTS, "appendonly")
     settings = {
         name: value
@@ -458,5 +459,8 @@ def ensure_loadable_aof(client: Client) -> None:
     }
     if _uses_aof(settings):
         runtime.wait_for_aof_rewrite_before_stop(client)
-        if has_settled_aof(client.info("persistence")) and check_running_aof(settings, math.inf):
+        info = client.info("persistence")
+        parts = (each for path, each in data_files.list_files(settings)[1].items() if not path.endswith(".manifest"))
+        is_short = sum(each.st_size for each in parts) < info.get_int("aof_current_size")
+        if has_settled_aof(info) and (is_short or check_running_aof(settings, math.inf)):
             runtime.rewrite_aof(client)

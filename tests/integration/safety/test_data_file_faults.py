@@ -224,6 +224,22 @@ def test_cluster_node_with_a_replica_rejoins_after_the_failover(network, faults)
     wait_for(lambda: (server.call("DBSIZE"), replica.call("DBSIZE")) == (ALL, ALL), 60)
 
 
+@pytest.mark.parametrize("faults", [each for each in list_cases([*PATTERNS]) if "+" not in each.id])
+def test_planned_restart_replaces_a_file_that_was_damaged_while_the_server_ran(network, faults):
+    is_cluster = "nodes" in faults
+    mode, size = ("cluster", 3) if is_cluster else ("standalone", 1)
+    deployment, server = create(network, size, mode, redis_cluster_replicas=0)
+    identity = is_cluster and server.call("CLUSTER MYID")
+    damage(server, faults)
+    deployment.variables["redis_config"] |= {"tcp-backlog": 600}
+    try:
+        server.configure()
+        server.configure("restart")
+    except ModuleFailed as refusal:
+        assert "FILE_NEEDED_AT_START" in str(refusal) and "root" in faults.values()
+    assert server.call("DBSIZE") == ALL and identity == (is_cluster and server.call("CLUSTER MYID"))
+
+
 @pytest.mark.smoke
 def test_imports_a_snapshot_as_documented(network):
     _other, source = create(network, 1, "standalone", name="old")
