@@ -87,7 +87,7 @@ def test_rebuilds_an_aof_whose_manifest_is_missing(instance, playbook):
     playbook.run(durable, limit)
     assert count_keys(selected) == build_expected_counts(selected)
     assert playbook.run(durable, limit).changed == 0
-    playbook.run({"cistern_confirm": instance.name}, limit)
+    playbook.run({"cistern_confirm": "cache"}, limit)
 
 
 def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook, override):
