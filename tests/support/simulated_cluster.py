@@ -14,6 +14,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.apply import select_migrations_to_mark
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import NodeEntry, OpenSlot
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.state import ClusterState, NodeView
+from ansible_collections.cistern.core.plugins.module_utils.redis.successor import WriteLimits
 
 
 class Error(Exception):
@@ -38,6 +39,7 @@ class Server:
     banned: set[str] = dataclasses.field(default_factory=set)
     # whether the other nodes have marked it as failed
     failed: bool = False
+    limits: WriteLimits = dataclasses.field(default_factory=WriteLimits)
 
 
 class SimulatedCluster:
@@ -182,6 +184,7 @@ class SimulatedCluster:
             link_up=bool(server.of) and self.servers[server.of].up,
             version="7.0.15",
             memory=1,
+            limits=server.limits,
             open_slot_keys={slot: len(keys) for slot, keys in sorted(data.items()) if keys and slot in doubtful},
         )
 

@@ -22,10 +22,11 @@ from ..etcd.observe import find_start_obstacles
 from ..host import fs, progress, systemd
 from ..host.findings import Finding
 from ..host.formatting import format_size
-from ..redis import topology, write_block
+from ..redis import successor, topology, write_block
 from ..redis.availability.health import AvailabilityState, find_problems
 from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.cluster import gate, risks
+from ..redis.cluster.spec import NodeRef
 from ..redis.cluster.state import ClusterState, NodeView
 from ..redis.topology import Deployment
 from .spec import FORMER_PRIMARIES, MARKER, Boot, CitusNode, Group, Machine, MachineState, RebootSpec
@@ -140,7 +141,13 @@ def _query_redis(spec: HealthSpec, sample: _Sample) -> None:
         sample.problems += topology.find_replication_problems(deployment, seen, primary)
         sample.problems += _check_sentinels(deployment, seen)
         ranked = sorted(seen.nodes, key=lambda endpoint: seen.nodes[endpoint].priority)
-        candidates = [endpoint for endpoint in ranked if endpoint != primary and seen.nodes[endpoint].priority]
+        candidates = [
+            endpoint
+            for endpoint in ranked
+            if seen.nodes[endpoint].is_replica
+            and seen.nodes[endpoint].priority
+            and not successor.find_obstacles_in_deployment(deployment, seen, state.limits, endpoint, primary)
+        ]
         sample.groups.append(_describe_group(deployment, state, primary, [*seen.nodes], candidates))
 
 
@@ -176,10 +183,11 @@ def _add_shards(deployment: Deployment, state: AvailabilityState, sample: _Sampl
             sample.problems.append(Finding("REDIS_PRIMARY_UNAVAILABLE", problem))
             continue
         replicas = {endpoint: each for endpoint, each in state.cluster.items() if each.myself.primary_id == view.id}
+        old = NodeRef.find(primary, deployment.hosts)
         candidates = [
             endpoint
-            for endpoint, each in replicas.items()
-            if not risks.lacks_keys_of_primary(each, view) and not risks.would_exceed_maxmemory_if_promoted(each, view)
+            for endpoint in replicas
+            if not risks.find_obstacles_to_promotion(NodeRef.find(endpoint, deployment.hosts), old, nodes)
         ]
         sample.groups.append(_describe_group(deployment, state, primary, [primary, *replicas], candidates))
 

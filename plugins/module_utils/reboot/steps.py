@@ -127,6 +127,6 @@ def _describe_outage(group: Group, others: Sequence[str], machine: str) -> Risk:
     return Risk(
         "REBOOT_STOPS_PRIMARY",
         f"While {machine} reboots, {group.name} is unavailable, because no replica on another machine can be promoted.",
-        "Add such a replica.",
+        "Add such a replica, or run cistern.core.doctor to find the problem of an existing one.",
         machine,
     )

@@ -104,8 +104,11 @@ def can_evict(info: Info) -> bool:
 def is_out_of_memory(info: Info) -> bool:
     """Whether writes fail with OOM. Replication and AOF buffers do not count towards maxmemory."""
     limit, used = info.get_int("maxmemory"), info.get_int("used_memory") - info.get_int("mem_not_counted_for_evict", 0)
-    is_full = limit > 0 and used >= limit - min(HEADROOM_BYTES, HEADROOM_RATIO * limit)
-    return is_full and not (info.keys and can_evict(info))
+    return is_at_maxmemory(used, limit) and not (info.keys and can_evict(info))
+
+
+def is_at_maxmemory(used: int, limit: int) -> bool:
+    return limit > 0 and used >= limit - min(HEADROOM_BYTES, HEADROOM_RATIO * limit)
 
 
 def are_writes_blocked_by_failed_snapshot(info: Info, settings: Mapping[str, str]) -> bool:

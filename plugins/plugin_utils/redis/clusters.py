@@ -122,7 +122,7 @@ def _check_primary_placement(spec: ClusterSpec, state: ClusterState) -> Iterator
             "CLUSTER_MACHINE_MAJORITY",
             f"the machine of {', '.join(hosts)} has {len(hosts)} of {len(owners)} primaries. If it fails, all shards "
             "are down until it returns",
-            "cistern.core.redis spreads the primaries once their replicas are connected. If the next run repeats this "
+            "cistern.core.redis spreads the primaries once their replicas can take over. If the next run repeats this "
             "warning, see docs/alerts/RedisClusterPrimariesConcentrated.md",
         )
 

@@ -36,6 +36,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.steps i
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.topology import find_nodes_not_in_inventory
 from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance.results import InstanceReport
+from ansible_collections.cistern.core.plugins.module_utils.redis.successor import WriteLimits
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import (
     compare_clusters_with_inventory,
     list_topology_drift,
@@ -51,7 +52,7 @@ CASES = Cases(
     "refused",
     "loses_data",
     "unknown_nodes",
-    servers=["host", "up", "failed", "of", "epoch", "slots", "marks", "keys", "knows", "machine", "zone"],
+    servers=["host", "up", "failed", "of", "epoch", "slots", "marks", "keys", "knows", "machine", "zone", "limits"],
 )
 THIRDS = ["0-5460", "5461-10922", "10923-16383"]
 USUAL = {
@@ -84,6 +85,7 @@ def build_state(case):
         server.slots = set(redis_slots.expand_ranges(each.get("slots", []))) if not server.of else set()
         server.marks = {slot: tuple(mark) for slot, mark in each.get("marks", {}).items()}
         server.data = {slot: {f"{slot} {key}": name for key in keys} for slot, keys in each.get("keys", {}).items()}
+        server.limits = WriteLimits(**each.get("limits", {}))
         server.knows = {*each.get("knows", described)} - {name}
         servers.append(server)
     wanted = {"nodes": ["r1", "r2", "r3", "r4", "r5", "r6"], "leaving": [], **case.get("want", {})}
@@ -232,7 +234,7 @@ def test_refuses_slot_migration_to_a_node_with_too_little_memory(case, limit, ev
 def test_does_not_promote_a_replica_with_too_little_memory():
     want, have = with_data({})
     have.nodes[endpoint_of("r4")] = replace(have.nodes[endpoint_of("r4")], maxmemory=50 << 20)
-    with messages.raises(LosesData, "CLUSTER_INSUFFICIENT_MEMORY", "cistern_confirm=r4"):
+    with messages.raises(LosesData, "REDIS_REPLICA_LACKS_MEMORY", "cistern_confirm=r4"):
         refuse_unconfirmed_risks(
             [FailOver(NodeRef(endpoint_of("r4"), "r4"), NodeRef(endpoint_of("r1"), "r1"))], want, have
         )

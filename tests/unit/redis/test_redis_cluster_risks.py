@@ -7,11 +7,13 @@ from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import 
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.nodes import NodeEntry
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.spec import ClusterSpec, NodeRef
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.state import ClusterState, NodeView
+from ansible_collections.cistern.core.plugins.module_utils.redis.successor import WriteLimits
 
 A, B, C = (NodeRef(f"{host} 6379", host) for host in "abc")
 CLUSTER = ClusterSpec("cache", [], 1, True)
 MOVE = steps.MoveSlots(A, B, ["0"])
 TOO_SMALL = [("CLUSTER_INSUFFICIENT_MEMORY", "b")]
+LACKS_MEMORY, NOT_WRITABLE = [("REDIS_REPLICA_LACKS_MEMORY", "b")], [("REDIS_REPLICA_NOT_WRITABLE", "b")]
 
 
 def build_view(node, primary_id="", slots=(), **values):
@@ -36,8 +38,12 @@ def test_only_slot_has_the_size_of_all_keys(source, size):
 @pytest.mark.parametrize(
     ("primary_limit", "replica", "expected"),
     [
-        (0, {"maxmemory": 1}, TOO_SMALL),
-        (0, {"maxmemory": 1099}, TOO_SMALL),
+        (0, {"maxmemory": 1}, LACKS_MEMORY),
+        (0, {"maxmemory": 1099}, LACKS_MEMORY),
+        (1100, {"maxmemory": 1100, "limits": WriteLimits(can_evict=False)}, LACKS_MEMORY),
+        (0, {"limits": WriteLimits(disk_error="aof_last_write_status")}, NOT_WRITABLE),
+        (0, {"limits": WriteLimits(min_replicas=2)}, NOT_WRITABLE),
+        (0, {"limits": WriteLimits(min_replicas=1)}, []),
         (0, {"maxmemory": 1100}, []),
         (1099, {"maxmemory": 1099}, []),
         (0, {"link_up": True}, []),

@@ -63,6 +63,7 @@ def usual():
             R3: {**node_state, "run_id": "c"},
         },
         "settings": dict.fromkeys((R1, R2, R3), settings),
+        "limits": {},
         "sentinels": {endpoint: {"primary": R1, "flags": ["master"]} for endpoint in sentinels},
         "monitors": {endpoint: {"replicas": {R2: seen, R3: seen}} for endpoint in sentinels},
     }

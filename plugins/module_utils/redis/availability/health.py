@@ -13,6 +13,7 @@ from ..cluster.state import ClusterState, NodeView
 from ..info import Info
 from ..probe import Failure
 from ..replies import Kind
+from ..successor import WriteLimits
 from ..topology import Deployment, View
 
 # These replies concern only the probe: its user's permissions, a renamed command, or a slot that has just moved.
@@ -37,6 +38,7 @@ class AvailabilityState(View):
     work: dict[str, Work] = field(default_factory=dict)
     # The reachable nodes of a cluster.
     cluster: dict[str, NodeView] = field(default_factory=dict)
+    limits: dict[str, WriteLimits] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ from ...host import wait
 from ...host.endpoint import convert_to_connect_address
 from ...host.progress import Work
 from ...host.records import OPAQUE, Secret
-from .. import connection, modes, probe, topology, write_block
+from .. import connection, modes, probe, successor, topology, write_block
 from ..cluster import slots
 from ..cluster.state import NodeView
 from ..connection import Client, parse_pairs
@@ -55,6 +55,7 @@ class _Reply(NamedTuple):
     primary: PrimaryState | None = None
     view: NodeView | None = None
     work: Work | None = None
+    limits: successor.WriteLimits | None = None
 
 
 def check_availability(spec: HealthSpec) -> HealthResult:
@@ -89,6 +90,7 @@ def query_state(spec: HealthSpec) -> AvailabilityState:
             primaries={endpoint: reply.primary for endpoint, reply in replies.items() if reply.primary},
             work={endpoint: reply.work for endpoint, reply in replies.items() if reply.work},
             cluster={endpoint: reply.view for endpoint, reply in replies.items() if reply.view},
+            limits={endpoint: reply.limits for endpoint, reply in replies.items() if reply.limits},
         )
 
 
@@ -111,7 +113,8 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
             if state.is_primary:
                 words = [word for name in WRITE_SETTINGS for word in client.execute_command("CONFIG", "GET", name)]
                 primary = PrimaryState(info, parse_pairs(words), _probe_primary(client, state, view))
-            return _Reply(state, primary, view, work=info.sync_work or info.save_work)
+            limits = view.limits if view else successor.read_write_limits(client, info)
+            return _Reply(state, primary, view, work=info.sync_work or info.save_work, limits=limits)
     except connection.ERRORS as error:
         return _Reply(NodeState.unreachable(error))
 

@@ -11,6 +11,7 @@ from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity
 from ...host.interruption import require_active_run
 from ...host.safety import Effect, Hazard, Risk, Step
+from .. import successor
 from ..connection import ERRORS
 from ..replies import Kind, classify
 from ..topology import Deployment
@@ -41,7 +42,7 @@ class Takeover(Step[object, ClusterState, Nodes]):
         return f"fail over from {self.primary} to its replica {self.replica}"
 
     def find_risks(self, spec: object, state: ClusterState) -> Iterator[Risk]:
-        yield from risks.find_risk_of_promoting_incomplete_replica(self.replica, self.primary, state)
+        yield from risks.find_obstacles_to_promotion(self.replica, self.primary, state)
         if self.mode:
             primary = self.primary.host if self.primary.endpoint in state.nodes else None
             yield Risk(
@@ -162,25 +163,18 @@ def fail_over_to_best_replica(deployment: Deployment, passwords: Sequence[str]) 
 def select_replica(state: ClusterState, primary: str, hosts: Mapping[str, str]) -> str:
     """Return the endpoint of the most up-to-date replica that can replace a reachable primary. Raises Failed."""
     views = state.reachable
-    replicas = [
-        endpoint
+    old = NodeRef.find(primary, hosts)
+    obstacles = {
+        endpoint: risks.find_obstacles_to_promotion(NodeRef.find(endpoint, hosts), old, state)
         for endpoint, view in views.items()
-        if view.myself.primary_id == views[primary].id
-        and view.link_up
-        and not view.syncing
-        and not risks.lacks_keys_of_primary(view, views[primary])
-        and not risks.would_exceed_maxmemory_if_promoted(view, views[primary])
-    ]
-    if not replicas:
-        raise Failed(
-            Finding(
-                "CLUSTER_NO_FAILOVER_CANDIDATE",
-                f"cannot fail over: {hosts[primary]} has no synchronized replica that "
-                "has its keys and enough maxmemory for them",
-                "Check INFO replication, DBSIZE and maxmemory on its replicas",
-            )
-        )
-    return max(replicas, key=lambda endpoint: views[endpoint].offset)
+        if view.myself.primary_id == views[primary].id and view.link_up and not view.syncing
+    }
+    if not obstacles:
+        problem = f"cannot fail over: {old.host} has no synchronized replica"
+        raise Failed(Finding("CLUSTER_NO_FAILOVER_CANDIDATE", problem, "Check INFO replication on its replicas"))
+    if all(obstacles.values()):
+        raise Failed(successor.explain_no_candidate("CLUSTER_NO_FAILOVER_CANDIDATE", old.host, obstacles.values()))
+    return max((each for each in obstacles if not obstacles[each]), key=lambda endpoint: views[endpoint].offset)
 
 
 def _read_role(nodes: Nodes, endpoint: str) -> str:

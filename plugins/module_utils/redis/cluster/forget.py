@@ -65,6 +65,9 @@ def refuse_if_lost_primary_awaits_failover(spec: ClusterSpec, now: Topology) -> 
             )
             slots = format_ranges(convert_to_ranges(now.list_owned_slots(name)))
             successor = now.endpoints.get(successors[0]) or now.unknown_nodes[successors[0]]
+            # See failover.Takeover. It does not know a host that another one replaces, and then expects the cluster.
+            confirmed = hosts.get(departing[name], spec.name)
+            confirmed += f",{spec.name}" if name in now.endpoints else ""
             raise Refused(
                 Finding(
                     "CLUSTER_FAILOVER_PENDING",
@@ -72,7 +75,8 @@ def refuse_if_lost_primary_awaits_failover(spec: ClusterSpec, now: Topology) -> 
                     f"{hosts.get(successor, _format_endpoint(successor))} takes over after cluster-node-timeout; "
                     "rerun the playbook once it has. If the replica does not take over, promote it with "
                     f"cistern.core.redis_switchover -e cistern_target={spec.name} "
-                    f"-e redis_switchover_to={hosts.get(successor, '<host>')}, and confirm as that run instructs",
+                    f"-e redis_switchover_to={hosts.get(successor, '<host>')} "
+                    f"-e cistern_confirm={confirmed}, which loses the writes that have not reached it",
                 )
             )
 

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 
-from .. import acl, connection, topology
+from .. import acl, connection, successor, topology
 from ..connection import ERRORS, Client, RedisError, Reply, parse_pairs
 from ..info import Info
 from ..topology import Node
@@ -50,6 +50,7 @@ def query_cluster_state_from_node(client: Client, info: Info | None = None) -> N
         * info.get_int("repl_backlog_active"),
         maxmemory=info.get_int("maxmemory"),
         evicted=info.get_int("evicted_keys"),
+        limits=successor.read_write_limits(client, info),
         libraries=_read_library_hashes(client, info),
     )
 

@@ -13,7 +13,7 @@ from dataclasses import replace
 from ...host import safety
 from ...host.errors import Refused
 from ...host.findings import Finding
-from . import forget, functions, moves, open_slots, placement
+from . import forget, functions, moves, open_slots, placement, risks
 from .slots import COUNT, convert_to_ranges, expand_ranges
 from .spec import ClusterSpec, Member, NodeRef
 from .state import ClusterState, NodeView
@@ -122,11 +122,13 @@ def _select_primaries(spec: ClusterSpec, state: ClusterState, now: Topology, nod
     if not spec.rebalance:
         # Do not drain a primary or detach a replica.
         wanted = max(len(keep), min(wanted, len(keep) + len(empty)))
-    # Prefer empty nodes, then surplus replicas, then any replica.
+    # Prefer empty nodes, then surplus replicas, then any replica. A replica that cannot save its data comes last.
     replicas = [name for name in declared_ids if name not in keep and now.primary_of.get(name)]
     spare = [name for name in replicas if len(now.list_replicas(now.primary_of[name])) > spec.replicas]
     candidates = keep[:wanted]
-    for group in (empty, spare, replicas):
+    failing = {view.id for view in state.reachable.values() if view.limits.disk_error}
+    sound = [[name for name in group if name not in failing] for group in (spare, replicas)]
+    for group in (empty, *sound, replicas):
         if len(candidates) < wanted:
             candidates = [*candidates, *(name for name in group if name not in candidates)]
     members = [each for each in nodes if now.ids[each.endpoint] in candidates]
@@ -135,10 +137,17 @@ def _select_primaries(spec: ClusterSpec, state: ClusterState, now: Topology, nod
 
 
 def _find_best_replica_to_promote(state: ClusterState, now: Topology, name: str, among: list[str]) -> str | None:
-    """Return the ID of the most up-to-date connected replica of the primary `name`, chosen from `among`, or None."""
+    """Return the ID of the most up-to-date connected replica of the primary `name`, chosen from `among`, or None.
+
+    If all of them have an obstacle, the guard refuses the failover to the result.
+    """
     views = {view.id: view for view in state.reachable.values()}
     candidates = [each for each in now.list_replicas(name) if each in among and each in views and views[each].link_up]
-    return max(candidates, key=lambda each: views[each].offset, default=None)
+    return max(candidates, key=lambda each: (_may_take_over(state, now, each, name), views[each].offset), default=None)
+
+
+def _may_take_over(state: ClusterState, now: Topology, replica: str, primary: str) -> bool:
+    return not risks.find_obstacles_to_promotion(now.refer_to(replica), now.refer_to(primary), state)
 
 
 def _plan_slot_assignment(state: ClusterState, now: Topology, chosen: list[str]) -> list[ClusterStep]:
@@ -276,7 +285,7 @@ def _plan_failovers_to_spread_primaries(
             (successor, name)
             for name in primaries
             for successor in now.list_replicas(name)
-            if successor in linked and successor in machines
+            if successor in linked and successor in machines and _may_take_over(state, now, successor, name)
         ]
         chain = placement.find_failover_chain(crowded, machines, primaries, possible)
         # A replica that is down or still synchronizing may soon allow a single failover instead.

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import math
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from typing import NamedTuple
 
 from ...host.formatting import format_size
 from ...host.safety import Risk
-from .. import data_sets
+from .. import successor
 from .spec import ClusterSpec, NodeRef
 from .state import ClusterState, NodeView
 
@@ -33,36 +33,25 @@ class Transfer(NamedTuple):
         return source.memory * min(1, share)
 
 
-def would_exceed_maxmemory_if_promoted(replica: NodeView, primary: NodeView) -> bool:
-    """Whether a replica's maxmemory is too low to hold its primary's data after a failover."""
-    is_lower = 0 < replica.maxmemory < (primary.maxmemory or math.inf)
-    return is_lower and replica.memory + replica.overhead > replica.maxmemory
+def find_obstacles_to_promotion(replica: NodeRef, primary: NodeRef, state: ClusterState) -> list[Risk]:
+    """Apply successor.find_obstacles() to a reachable node. `primary` may be down, or not yet be its primary."""
+    own, old = state.nodes[replica.endpoint], state.reachable.get(primary.endpoint)
+    # A reinstalled node has the endpoint of the lost primary, but another ID.
+    if old and not old.myself.slots and own.myself.primary_id not in {each.id for each in state.reachable.values()}:
+        old = None
+    primary_id = old.id if old else own.myself.primary_id
 
+    def describe(host: str, view: NodeView) -> successor.Server:
+        # The view has the maxmemory that a run is about to apply.
+        limits = replace(view.limits, memory=view.memory + view.overhead, maxmemory=view.maxmemory)
+        return successor.Server(host, view, limits, view.link_up and view.myself.primary_id == primary_id)
 
-def lacks_keys_of_primary(replica: NodeView, primary: NodeView) -> bool:
-    """Whether `replica` has a working link to `primary`, but lacks most of its keys."""
-    is_linked = replica.link_up and primary.reachable and replica.myself.primary_id == primary.id
-    return is_linked and data_sets.lacks_most_keys_of(replica, primary)
-
-
-def find_risk_of_promoting_incomplete_replica(
-    replica: NodeRef, primary: NodeRef, state: ClusterState
-) -> Iterator[Risk]:
-    view, primary_view = state.nodes[replica.endpoint], state.nodes.get(primary.endpoint)
-    if primary_view and lacks_keys_of_primary(view, primary_view):
-        yield data_sets.build_missing_keys_risk(replica.host, view, primary_view)
-
-
-def find_risk_of_promoting_small_replica(replica: NodeRef, primary: NodeRef, state: ClusterState) -> Iterator[Risk]:
-    view = state.nodes[replica.endpoint]
-    if would_exceed_maxmemory_if_promoted(view, state.nodes.get(primary.endpoint, view)):
-        yield Risk(
-            "CLUSTER_INSUFFICIENT_MEMORY",
-            f"{replica} uses {format_size(view.memory + view.overhead)}, but its maxmemory is "
-            f"{format_size(view.maxmemory)}. As a primary it would evict keys or reject writes.",
-            f"{RAISE_MAXMEMORY}. Only a backup can restore evicted keys.",
-            replica.host,
-        )
+    others = [
+        describe(endpoint, view)
+        for endpoint, view in state.reachable.items()
+        if endpoint != replica.endpoint and view.myself.primary_id == primary_id
+    ]
+    return successor.find_obstacles(describe(replica.host, own), describe(primary.host, old) if old else None, others)
 
 
 def find_risk_of_exceeding_maxmemory(

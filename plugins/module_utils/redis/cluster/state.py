@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from ...host.progress import Work
+from ..successor import WriteLimits
 from . import slots
 from .nodes import NodeEntry, OpenSlot
 
@@ -38,6 +39,7 @@ class NodeView:
     # 0 means no limit.
     maxmemory: int = 0
     evicted: int = 0
+    limits: WriteLimits = field(default_factory=WriteLimits)
     # A primary's function libraries, {name: digest of the code}; None if they cannot be listed.
     libraries: dict[str, str] | None = field(default_factory=dict)
     # Only observed before a migration: the names of enabled ACL users, and {slot: number of keys}.

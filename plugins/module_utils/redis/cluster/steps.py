@@ -11,7 +11,7 @@ from ...host import wait
 from ...host.findings import Finding
 from ...host.interruption import has_run_ended
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import runtime
+from .. import runtime, successor
 from ..connection import ERRORS, RedisError
 from . import atomic, failover, risks, tasks
 from .migrate import SlotMigrator
@@ -168,8 +168,7 @@ class FailOver(ClusterStep):
         return f"fail over from {self.primary} to its replica {self.replica}"
 
     def find_risks(self, spec: ClusterSpec, state: ClusterState) -> Iterator[Risk]:
-        yield from risks.find_risk_of_promoting_incomplete_replica(self.replica, self.primary, state)
-        yield from risks.find_risk_of_promoting_small_replica(self.replica, self.primary, state)
+        yield from risks.find_obstacles_to_promotion(self.replica, self.primary, state)
 
     def apply(self, run: Run) -> None:
         failover.promote_replica(run.nodes, self.replica.endpoint, self.primary.endpoint)
@@ -189,6 +188,9 @@ class DetachReplica(ClusterStep):
 
     def describe(self) -> str:
         return f"detach the replica {self.replica} from {self.primary} and make it an empty primary"
+
+    def find_risks(self, spec: ClusterSpec, state: ClusterState) -> Iterator[Risk]:
+        return successor.find_disk_obstacle(self.replica.host, state.nodes[self.replica.endpoint].limits)
 
     def apply(self, run: Run) -> None:
         endpoint = self.replica.endpoint

@@ -29,7 +29,13 @@ from ...host.steps import require_convergence
 from ..connection import ERRORS
 from ..topology import Deployment
 from .observe import Servers
-from .plan import SentinelsNotReady, explain_unknown_target, plan_and_check_data_safety, plan_switchover
+from .plan import (
+    SentinelsNotReady,
+    accept_loss_of_primary,
+    explain_unknown_target,
+    plan_and_check_data_safety,
+    plan_switchover,
+)
 from .run import FAILURES, Run
 from .spec import SwitchoverResult, SwitchoverSpec, SwitchoverState
 from .steps import ResumeWrites, SwitchoverStep
@@ -100,6 +106,8 @@ def wait_until_ready_and_plan(
     """
     for _elapsed in wait.poll(DISCOVERY_TIMEOUT_SECONDS, 0.5):
         state = servers.query_state_after_pending_failover()
+        if target and not demote:
+            state = accept_loss_of_primary(servers.deployment, state, confirm)
         stays = demote and state.primary in servers.deployment.hosts.keys() - {demote}
         try:
             return state, plan_and_check_data_safety(

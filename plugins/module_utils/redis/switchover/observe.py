@@ -10,7 +10,7 @@ from typing import TypeVar
 from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.progress import Work
-from .. import connection, proxy, topology
+from .. import connection, proxy, successor, topology
 from ..connection import Client, RedisError, Reply, parse_pairs
 from ..replies import Kind, classify
 from ..topology import Deployment, NodeState, View
@@ -154,6 +154,9 @@ class Servers:
                 priority = self.read_setting(endpoint, "replica-priority")
                 found.nodes[endpoint] = dataclasses.replace(state, priority=priority)
                 found.settings[endpoint] = {name: self.read_setting(endpoint, name) for name in (REPLICAS, LAG, PING)}
+                found.limits[endpoint] = self._call_with_retry(
+                    endpoint, False, lambda client: successor.read_write_limits(client, client.info())
+                )
         for endpoint, sentinel in seen.sentinels.items():
             if sentinel.primary:
                 found.sentinels[endpoint] = dataclasses.replace(sentinel, quorum_error=self._check_quorum(endpoint))

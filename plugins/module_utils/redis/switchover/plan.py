@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from ...host import safety
 from ...host.errors import Refused
 from ...host.findings import Finding, format_all
-from .. import replies, topology, write_block
-from ..topology import Deployment, Node, View
+from .. import replies, successor, topology, write_block
+from ..topology import Decision, Deployment, Node, Reason, View
 from . import steps
 from .spec import (
     NO_MIN_REPLICAS_OFFSET,
@@ -20,6 +21,8 @@ from .spec import (
     compute_original_value,
 )
 from .steps import SwitchoverStep
+
+DEFAULT_PRIORITY = 100
 
 
 class SentinelsNotReady(Refused):
@@ -33,6 +36,14 @@ def plan_and_check_data_safety(
     planned = plan_switchover(deployment, target, state)
     safety.refuse_unconfirmed_risks(planned, deployment, state, confirm)
     return planned
+
+
+def accept_loss_of_primary(deployment: Deployment, state: SwitchoverState, confirm: Sequence[str]) -> SwitchoverState:
+    """Stop waiting for the Sentinels to replace a dead primary, if the operator has confirmed its loss."""
+    named = state.decision.named
+    if named not in state.down or deployment.hosts[str(named)] not in map(str.strip, confirm):
+        return state
+    return replace(state, decision=Decision(named, True, Reason.NAMED_BY_SENTINELS, named))
 
 
 def plan_switchover(deployment: Deployment, target: str | None, state: SwitchoverState) -> list[SwitchoverStep]:
@@ -66,9 +77,19 @@ def plan_switchover(deployment: Deployment, target: str | None, state: Switchove
         raise Refused(*problems)
     chosen = nodes[target] if target else None
     candidates = _list_candidates(deployment, chosen, state)
+    eligible = [chosen] if chosen else _select_successors(deployment, state, candidates)
     if deployment.traits.has_sentinels:
-        return cleanup + _plan_with_sentinel(deployment, chosen, state, primary, candidates)
-    return cleanup + _plan_without_sentinel(deployment, chosen or _rank(state, candidates)[0], state, primary)
+        return cleanup + _plan_with_sentinel(deployment, chosen, state, primary, candidates, eligible)
+    return cleanup + _plan_without_sentinel(deployment, eligible[0], state, primary)
+
+
+def _select_successors(deployment: Deployment, state: SwitchoverState, candidates: Sequence[Node]) -> list[Node]:
+    """Return the candidates that may take over, the best first. Raises Refused if there is none."""
+    obstacles = {node: state.find_obstacles(deployment, node) for node in _rank(state, candidates)}
+    if all(obstacles.values()):
+        primary = deployment.hosts[state.primary]
+        raise Refused(successor.explain_no_candidate("SWITCHOVER_NO_CANDIDATE", primary, obstacles.values()))
+    return [node for node, found in obstacles.items() if not found]
 
 
 def _require_same_write_block(deployment: Deployment, state: SwitchoverState) -> None:
@@ -88,7 +109,7 @@ def _require_same_write_block(deployment: Deployment, state: SwitchoverState) ->
 def _list_candidates(deployment: Deployment, target: Node | None, state: SwitchoverState) -> list[Node]:
     """Return the replicas that may become primary. Raises Refused if there is none, or if `target` is not one."""
     running = [node for node in deployment.nodes if node.endpoint not in {state.primary, *state.down}]
-    candidates = [node for node in running if _get_priority(state, node)]
+    candidates = [node for node in running if _get_priority(state, node) or _may_lift_suspension(state, node)]
     if target and target not in running:
         problem = f"{target.host} is unreachable ({state.nodes[target.endpoint].error})"
         raise Refused(Finding("REDIS_REPLICA_UNREACHABLE", problem))
@@ -103,10 +124,15 @@ def _list_candidates(deployment: Deployment, target: Node | None, state: Switcho
     return candidates
 
 
+def _may_lift_suspension(state: SwitchoverState, node: Node) -> bool:
+    """The start guard's temporary priority protects the data of the primary, which a forced promotion gives up."""
+    return state.primary in state.down and state.nodes[node.endpoint].is_suspended
+
+
 def _plan_forced_promotion(
     deployment: Deployment, target: Node | None, state: SwitchoverState, primary: Node
 ) -> list[SwitchoverStep]:
-    """Return the steps that replace a dead primary. Under Sentinel, the primary is not settled while it is down."""
+    """Return the steps that replace a dead primary. Under Sentinel, see accept_loss_of_primary()."""
     candidates = _list_candidates(deployment, target, state)
     replicas = {node: each for node in deployment.nodes if (each := state.nodes[node.endpoint]).is_replica}
     lost = state.nodes[primary.endpoint]
@@ -119,9 +145,42 @@ def _plan_forced_promotion(
             problem = f"the primary {primary.host} does not respond, but its replica {node.host} is still connected"
             remedy = "Check the network and redis_password. If the machine has only just failed, rerun in 15 seconds"
             raise Refused(Finding("REDIS_PRIMARY_UNAVAILABLE", problem, remedy))
-    chosen = target or max(candidates, key=lambda node: (node in replicas, state.nodes[node.endpoint].offset))
+    # The newest data comes first: a switchover to a better replica can follow without a loss.
+    chosen = target or max(
+        candidates,
+        key=lambda node: (
+            node in replicas,
+            state.nodes[node.endpoint].offset,
+            not state.find_obstacles(deployment, node),
+        ),
+    )
+    if deployment.traits.has_sentinels:
+        return _plan_forced_failover(deployment, chosen, state, primary, [node for node in replicas if node != chosen])
     others = [steps.AttachReplica(node, chosen) for node in replicas if node != chosen]
     return [steps.ForcePromotion(chosen, primary), *others, *([steps.WaitForSync()] if others else [])]
+
+
+def _plan_forced_failover(
+    deployment: Deployment, target: Node, state: SwitchoverState, primary: Node, others: Sequence[Node]
+) -> list[SwitchoverStep]:
+    """SENTINEL FAILOVER needs no quorum. The other Sentinels adopt its result when they return."""
+    known = {at for at, each in state.monitors.items() if each.replicas.get(target.endpoint)}
+    coordinator = next((each for each in deployment.sentinels if each.endpoint in known), None)
+    if not coordinator:
+        raise SentinelsNotReady(Finding("SWITCHOVER_NO_USABLE_SENTINEL", f"no running Sentinel lists {target.host}"))
+    priority = _get_priority(state, target)
+    rivals = {node: value for node in others if (value := _get_priority(state, node))}
+    temporary = {node.endpoint: value + TEMPORARY_OFFSET for node, value in rivals.items()}
+    return [
+        *([] if priority else [steps.RestorePriority(target, DEFAULT_PRIORITY)]),
+        *(steps.DeprioritizeReplica(node, temporary[node.endpoint], [target]) for node in rivals),
+        steps.WaitForPriorities(
+            coordinator, {**temporary, target.endpoint: state.nodes[target.endpoint].priority or DEFAULT_PRIORITY}
+        ),
+        steps.ForceFailover(target, primary, coordinator),
+        *(steps.RestorePriority(node, value) for node, value in rivals.items()),
+        steps.WaitForSync(),
+    ]
 
 
 def explain_unknown_target(deployment: Deployment, target: str) -> Finding:
@@ -161,18 +220,23 @@ def _rank(state: SwitchoverState, candidates: Sequence[Node]) -> list[Node]:
 
 
 def _plan_with_sentinel(
-    deployment: Deployment, target: Node | None, state: SwitchoverState, primary: Node, candidates: Sequence[Node]
+    deployment: Deployment,
+    target: Node | None,
+    state: SwitchoverState,
+    primary: Node,
+    candidates: Sequence[Node],
+    eligible: Sequence[Node],
 ) -> list[SwitchoverStep]:
-    coordinator = _select_coordinator(deployment, state, [target] if target else candidates)
+    """Sentinel could promote any of the `candidates`, and must choose one of the `eligible`."""
+    coordinator = _select_coordinator(deployment, state, eligible)
     priorities = {node: _get_priority(state, node) for node in candidates}
     # Sentinel selects the lowest priority value. The offset only breaks ties.
-    rivals = [node for node in candidates if target and node != target and priorities[node] <= priorities[target]]
+    rivals = [node for node in candidates if node not in eligible and priorities[node] <= priorities[eligible[-1]]]
     planned: list[SwitchoverStep] = []
-    if target and rivals:
+    if rivals:
         temporary = {node.endpoint: value + TEMPORARY_OFFSET * (node in rivals) for node, value in priorities.items()}
-        planned += [steps.DeprioritizeReplica(node, temporary[node.endpoint], target) for node in rivals]
+        planned += [steps.DeprioritizeReplica(node, temporary[node.endpoint], eligible) for node in rivals]
         planned.append(steps.WaitForPriorities(coordinator, temporary))
-    eligible = [target] if target else _rank(state, candidates)
     return [
         *planned,
         _get_stop_step(state)(primary, coordinator, eligible[0]),

@@ -7,8 +7,9 @@ from typing import Annotated
 
 from ...host import versions
 from ...host.records import OPAQUE, Secret
-from .. import write_block
-from ..topology import Decision, Deployment, Reason, View
+from ...host.safety import Risk
+from .. import successor, write_block
+from ..topology import Decision, Deployment, Node, Reason, View
 
 # A switchover adds this offset to settings, so that a later run can recognize them and recover the original values. It
 # makes a replica the last choice (replica-priority) and disables pings (PING). For REPLICAS, see write_block.py.
@@ -68,6 +69,8 @@ class SwitchoverState(View):
     decision: Decision = Decision(None, True, Reason.NEW_DEPLOYMENT)
     # REPLICAS, LAG and PING of each reachable instance, by endpoint.
     settings: dict[str, dict[str, int]] = field(default_factory=dict)
+    # Of each reachable instance, by endpoint.
+    limits: dict[str, successor.WriteLimits] = field(default_factory=dict)
     # The Sentinels that monitor the deployment, by endpoint.
     monitors: dict[str, MonitorState] = field(default_factory=dict)
     # Whether the primary has the login of the proxies.
@@ -82,6 +85,10 @@ class SwitchoverState(View):
     def down(self) -> set[str]:
         """The endpoints of the unreachable instances."""
         return {endpoint for endpoint, each in self.nodes.items() if not each.is_reachable}
+
+    def find_obstacles(self, deployment: Deployment, replica: Node) -> list[Risk]:
+        """Return the reasons against promoting a reachable instance."""
+        return successor.find_obstacles_in_deployment(deployment, self, self.limits, replica.endpoint, self.primary)
 
     def can_pause_writes(self, endpoint: str) -> bool:
         """Whether an instance has CLIENT PAUSE WRITE and CLIENT UNPAUSE, which were added in Redis 6.2."""

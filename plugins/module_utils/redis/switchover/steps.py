@@ -1,4 +1,4 @@
-"""The steps of a switchover and their risks. Only the replacement of a dead primary can be confirmed."""
+"""The steps of a switchover and their risks."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ...host.findings import Finding
 from ...host.formatting import format_size
 from ...host.interruption import require_active_run
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import data_sets, proxy, topology
+from .. import proxy, topology
 from ..runtime import require_writable_config
 from ..topology import Deployment, Node, NodeState
 from ..write_block import Block
@@ -34,12 +34,12 @@ class DeprioritizeReplica(SwitchoverStep):
     code, hazard = "SWITCHOVER_DEPRIORITIZE_REPLICA", HARMLESS
     node: Node
     priority: int
-    preferred: Node
+    preferred: Sequence[Node]
 
     def describe(self) -> str:
         return (
             f"temporarily set replica-priority of {self.node.host} to {self.priority}, so that the Sentinels choose "
-            f"{self.preferred.host}"
+            f"{' or '.join(node.host for node in self.preferred)}"
         )
 
     def apply(self, target: Run) -> None:
@@ -224,14 +224,6 @@ class WaitForOffset(SwitchoverStep):
 # -- Changing roles
 
 
-def _find_risks_of_promotion(candidates: Sequence[Node], state: SwitchoverState) -> Iterator[Risk]:
-    primary = state.nodes[state.primary]
-    for node in candidates:
-        replica = state.nodes[node.endpoint]
-        if replica.upstream == state.primary and replica.is_link_up and data_sets.lacks_most_keys_of(replica, primary):
-            yield data_sets.build_missing_keys_risk(node.host, replica, primary)
-
-
 @dataclass(frozen=True)
 class StartFailover(SwitchoverStep):
     code, hazard = "SWITCHOVER_START_FAILOVER", PROMOTES
@@ -243,7 +235,8 @@ class StartFailover(SwitchoverStep):
         return f"fail over to {hosts if len(self.candidates) == 1 else f'the best of {hosts}'}"
 
     def find_risks(self, spec: Deployment, state: SwitchoverState) -> Iterator[Risk]:
-        return _find_risks_of_promotion(self.candidates, state)
+        for node in self.candidates:
+            yield from state.find_obstacles(spec, node)
 
     def apply(self, target: Run) -> None:
         target.failover = Failover(self.coordinator, self.candidates)
@@ -263,7 +256,7 @@ class PromoteReplica(SwitchoverStep):
         return f"promote {self.node.host}"
 
     def find_risks(self, spec: Deployment, state: SwitchoverState) -> Iterator[Risk]:
-        return _find_risks_of_promotion([self.node], state)
+        yield from state.find_obstacles(spec, self.node)
 
     def apply(self, target: Run) -> None:
         endpoint = target.promoted = self.node.endpoint
@@ -292,6 +285,7 @@ class ForcePromotion(SwitchoverStep):
                 f"{spec.hosts[newest]} has writes that {self.node.host} lacks.",
                 f"Promote {spec.hosts[newest]} instead, and switch over afterwards.",
             )
+        yield from state.find_obstacles(spec, self.node)
         yield Risk(
             "REDIS_PRIMARY_UNREACHABLE",
             f"The primary {self.lost.host} does not respond. Promoting {self.node.host} ({own.keys} keys) loses the "
@@ -304,6 +298,17 @@ class ForcePromotion(SwitchoverStep):
         target.servers.execute_and_save(self.node.endpoint, ["REPLICAOF", "NO", "ONE"])
         # No writes were paused, and a rollback cannot reach the previous primary.
         target.new, target.took = self.node.endpoint, 0
+
+
+@dataclass(frozen=True)
+class ForceFailover(ForcePromotion):
+    """The Sentinel `coordinator` promotes the replica, and reconfigures the others."""
+
+    coordinator: Node
+
+    def apply(self, target: Run) -> None:
+        StartFailover(self.coordinator, []).apply(target)
+        target.took = 0
 
 
 @dataclass(frozen=True)

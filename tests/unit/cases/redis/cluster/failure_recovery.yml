@@ -69,7 +69,7 @@ refuses_primary_with_keys_but_no_slots:
     r4: {of: null, keys: {100: [a, b]}}
 
 refuses_rebuilt_primary_until_replica_is_promoted:
-  refused: [CLUSTER_FAILOVER_PENDING, 192.0.2.1, 6379, r4]
+  refused: [CLUSTER_FAILOVER_PENDING, 192.0.2.1, 6379, r4, cistern_confirm=r1]
   servers:
     r1: {epoch: 0, slots: [], knows: []}
     old: {host: r1, up: false, failed: false, epoch: 1, slots: [0-5460]}

@@ -10,7 +10,7 @@ refuses_during_failover:
     - [SENTINEL_FAILOVER_IN_PROGRESS, cache]
 
 refuses_emptied_candidate:
-  # Without a target, Sentinel may choose either replica.
+  spec: {target: r3}
   state: {nodes: {r3: {keys: 0}}}
   refused:
     - [REDIS_REPLICA_LACKS_KEYS, redis3, 1000]
