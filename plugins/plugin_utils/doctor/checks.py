@@ -24,6 +24,7 @@ from .findings import (
     services,
     sessions,
     shards,
+    successors,
     uninspected,
     updates,
     users,
@@ -33,7 +34,7 @@ from .verdict import rank_view
 
 CHECKS = (
     *(hosts, services, network, access, users, updates, replication, sentinel, members, shards, persistence),
-    *(memory, performance, application, database, citus_ha, sessions, writes),
+    *(memory, performance, application, database, citus_ha, sessions, writes, successors),
 )
 EXPLANATIONS = {
     code: explain

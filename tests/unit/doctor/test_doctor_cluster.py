@@ -43,6 +43,21 @@ def test_doctor_reports_uncovered_slots_when_a_shard_is_stopped():
     assert "cluster-require-full-coverage" not in str(finding.evidence)
 
 
+@pytest.mark.parametrize(
+    "primary",
+    [{"state": "unreachable", "redis": "gone"}, {"needs_redis_py": ["redis"], "redis": "gone"}],
+    ids=["dead", "reinstalled"],
+)
+def test_doctor_prints_the_promotion_of_a_replica_without_a_primary(primary):
+    have = stopped("feed2") | {"feed2": primary}
+    have["feed4"]["redis"]["later"] = {"master_link_status": "down"}
+    seen = diagnose(have)
+    assert_finding(
+        seen["feed4 REDIS_REPLICA_NOT_PROMOTED"], evidence=[["redis_switchover_to=feed4", "cistern_confirm=feed2"]]
+    )
+    assert not [name for name in seen if name.endswith("CLUSTER_BUS_BLOCKED")]
+
+
 def test_doctor_reports_unserved_slots_as_the_root_cause_and_omits_the_clusterdown_finding():
     have = stopped("feed2", "feed4")
     for host in ("feed1", "feed3", "feed5", "feed6"):

@@ -226,7 +226,13 @@ __doctor_findings:
     topic: Replication
     means: the deployment has no primary
     fails_run: true
+    caused_by_peer: [redis_down, REDIS_REPLICA_NOT_PROMOTED]
+  REDIS_REPLICA_NOT_PROMOTED:
+    severity: critical
+    topic: Replication
+    means: a primary is down, and its running replica has not taken over
     caused_by_peer: [redis_down]
+    outlasts_cause: true
   REDIS_MULTIPLE_PRIMARIES: {severity: critical, topic: Replication, means: the deployment has several primaries (split brain), fails_run: true}
   REDIS_REPLICA_DETACHED:
     severity: warning
@@ -348,7 +354,7 @@ __doctor_findings:
     topic: Cluster
     means: some slots are not served by any running node
     fails_run: true
-    caused_by_peer: [redis_down]
+    caused_by_peer: [redis_down, REDIS_REPLICA_NOT_PROMOTED]
   CLUSTER_SLOTS_OPEN: {severity: warning, topic: Cluster, means: a slot migration is in progress or was interrupted}
   CLUSTER_KEYS_STRAY: {severity: warning, topic: Cluster, means: a node has keys in slots that it does not own}
   CLUSTER_EPOCHS: {severity: warning, topic: Cluster, means: two primaries have the same configuration epoch}

@@ -170,6 +170,8 @@ def _check_bus_reachability(case: Diagnosis, cluster: Cluster) -> Iterator[Docto
         name, responds = cluster.topology.ids.get(node.endpoint, ""), case.is_server_responding(node.host, Part.REDIS)
         if (
             responds is False
+            # Nothing shows that it is running, as on a reinstalled machine without redis-py.
+            or (responds is None and name in cluster.lost)
             or node.endpoint in cluster.topology.apart
             # The other nodes use a different address for it, which is reported as CLUSTER_ADDRESS.
             or _find_wrong_announced_address(cluster, node.endpoint)

@@ -147,3 +147,19 @@ redis-source-retired:
     have:
       redis1: {redis: {later: {master_link_status: up}, deployment: {follower: redis1}}}
     findings: [redis1 REDIS_SOURCE_FOLLOWED]
+
+redis-replica-not-promoted:
+  fires:
+    have:
+      redis1: &dead {state: unreachable, error: No route to host, machine: gone, redis: gone, sentinel: gone, clock: gone}
+      redis2: {redis: {later: {master_link_status: down, slave_repl_offset: 4000}}}
+      redis3: {redis: {later: {master_link_status: down}}}
+    findings: [redis1 HOST_UNREACHABLE, redis3 REDIS_REPLICA_NOT_PROMOTED]
+    finding:
+      evidence: [[cistern_target=cache, redis_switchover_to=redis3, cistern_confirm=redis1]]
+      fix: ''
+  # A replica still reaches the primary.
+  quiet:
+    have:
+      redis1: *dead
+    findings: [redis1 HOST_UNREACHABLE]
