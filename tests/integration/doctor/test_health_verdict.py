@@ -160,4 +160,4 @@ def test_health_check_reports_lost_quorum_as_critical_as_soon_as_two_of_three_se
 def test_lost_primary_is_a_critical_health_problem(network):
     deployment = Deployment(network, 2, redis_mode="replication").converge()
     deployment.instances[0].service.stop()
-    assert_critical(deployment, "REDIS_PRIMARY_UNAVAILABLE", "REDIS_STOPPED")
+    assert_critical(deployment, "REDIS_PRIMARY_UNAVAILABLE", "REDIS_STOPPED", "REDIS_REPLICA_NOT_PROMOTED")
