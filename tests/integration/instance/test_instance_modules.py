@@ -3,7 +3,7 @@
 import pytest
 import tally_module
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
-from ansible_collections.cistern.core.plugins.module_utils.redis.start_guard.main import read_settings
+from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import read_settings
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from messages import Message, raises
