@@ -336,7 +336,7 @@ class Session:
             if step.effect == REFUSED:
                 problems = self._run_refused(step)
             else:
-                problems = self._run_operation(step) if step.operation else self._run_routine(step, interrupt)
+                problems = self._run_operation(step) if step.operation else self._run_routine(step, both, interrupt)
             after = self.latest
             inventory = json.dumps(stack.edits, sort_keys=True)
             is_routine = step.effect != REFUSED and not step.operation
@@ -388,12 +388,17 @@ class Session:
         self.reports += done.reports
         return done, problems
 
-    def _run_routine(self, step: Step, interrupt: Callable[[Stack], None] | None) -> list[str]:
+    def _run_routine(self, step: Step, both: list[User], interrupt: Callable[[Stack], None] | None) -> list[str]:
         self.stack.edit(step.edits)
         if interrupt:
             interrupt(self.stack)
             self.latest = self.stack.take_snapshot()
-        return [problem for _ in range(step.runs) for problem in self._predict_and_run(step)[1]]
+        problems = self._predict_and_run(step)[1]
+        for finished in range(1, step.runs):
+            # Operators can stay between two runs for days.
+            problems += [f"{problem} (after run {finished})" for problem in self.check_health(both, self.latest)]
+            problems += self._predict_and_run(step)[1]
+        return problems
 
     def _run_operation(self, step: Step) -> list[str]:
         self.stack.edit(PENDING)
