@@ -24,6 +24,7 @@ class Register(str, enum.Enum):
     SITE_REDIS_PLAN = "__site_redis_plan"
     CERTIFICATES_SIGNED = "__certificates_signed"
 
+    REDIS_TLS_STATE = "__redis_tls_state"
     REDIS_CHECK = "__redis_check"
     REDIS_REACHED = "__redis_reached"
     REDIS_OBSERVED = "__redis_observed"

@@ -22,6 +22,7 @@ from ..redis import proxies as redis_proxies
 from ..redis.deployments import Deployment, build_deployments, list_sentinels
 from ..redis.spec import DeploymentSpec, Instance, Sentinel
 from ..redis.spec import Spec as RedisSpec
+from ..redis.tls import read_states
 
 THRESHOLDS: dict[str, float] = role_files.load_yaml_file(Path(__file__).with_name("data") / "thresholds.yml")
 # The keys of these variables have their own locations in errors.
@@ -200,7 +201,8 @@ def read_spec(inventory: Inventory) -> Spec:
     """The exporter's URIs follow the TLS level of this run. Other checks report the errors of other roles."""
     redis, registers = RedisSpec.read(inventory), (Register.REDIS_OBSERVED, Register.OBSERVED)
     observed = {host: inventory.results.get_first(registers, RedisObservation, host) for host in redis.hosts}
-    deployments = build_deployments(redis, {host: each for host, each in observed.items() if each})
+    states = read_states(inventory.results, redis)
+    deployments = build_deployments(redis, {host: each for host, each in observed.items() if each}, states)
     cluster = read_cluster(inventory)
     sentinels, nodes = list_sentinels(deployments), {node.host: node for node in cluster.nodes}
     prometheus_hosts, hosts = set(inventory.groups["monitoring"]), {}

@@ -95,7 +95,9 @@ class Check:
         self._declared = _apply_baseline_overrides(declared, self._inspected)
         # Several cluster hosts can be removed in one run, so that slots move only once.
         self._removed = scope.split_target(request.target) if request.operation == "redis_remove" else []
-        self.removal = deployments.plan_removal(self._declared, self._removed, self._results)
+        is_routine = request.is_own_play and not request.operation
+        self._states = {} if is_routine else tls.read_states(inventory.results, declared)
+        self.removal = deployments.plan_removal(self._declared, self._removed, self._results, self._states)
         self.spec, self.deployments = self.removal.spec, self.removal.deployments
         self._is_targeted = request.operation in TARGETED_OPERATIONS and not request.machines
         target = request.target if request.operation.startswith("redis_") else ""
@@ -167,6 +169,9 @@ class Check:
             allowed = modes.SHARDED if operation == "redis_rebalance" else None
             for each in names:
                 yield from target_checks.validate_target_deployment(each, before, operation == "redis_remove", allowed)
+        if operation in ("redis_restart", "redis_rotate", "redis_upgrade"):
+            for name in self._covered:
+                yield from tls.refuse_interrupted_migration(self.spec.deployments[name], self._states)
         if operation == "redis_upgrade":
             for each in names:
                 yield from upgrade.validate_upgrade_request(self._declared, each)

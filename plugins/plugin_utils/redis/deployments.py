@@ -15,7 +15,7 @@ from ...module_utils.redis.cluster.spec import Member
 from ...module_utils.redis.topology import Node, normalize_endpoint
 from . import tls
 from .spec import DeploymentSpec, Instance, Sentinel, Spec
-from .tls import Observed
+from .tls import Observed, States
 
 LOOPBACK = ("127.0.0.1", "::1")
 
@@ -109,12 +109,21 @@ class Removal:
     leaving: Leaving
 
 
-def build_deployments(spec: Spec, observed: Observed | None = None) -> dict[str, Deployment]:
-    """Return the deployments by name. Without `observed`, each has the TLS level that its variables ask for."""
-    observed = observed or {}
-    levels = tls.plan_levels(spec, observed)
+def build_deployments(
+    spec: Spec, observed: Observed | None = None, states: States | None = None
+) -> dict[str, Deployment]:
+    """Return the deployments by name.
+
+    Each has the TLS level in `states`, or else the one that follows `observed`, or else the one in its variables.
+    """
+    observed, states = observed or {}, states or {}
+    levels = tls.hold_levels(spec, tls.plan_levels(spec, observed), states)
     return {
-        name: _describe(each, levels[name], tls.plan_client_authentication(each, observed))
+        name: _describe(
+            each,
+            levels[name],
+            tls.hold_client_authentication(each, states) or tls.plan_client_authentication(each, observed),
+        )
         for name, each in spec.deployments.items()
     }
 
@@ -193,12 +202,14 @@ def list_sentinels(deployments: Deployments) -> dict[str, SentinelNode]:
     return found
 
 
-def plan_removal(spec: Spec, names: Sequence[str], observed: Observed | None = None) -> Removal:
+def plan_removal(
+    spec: Spec, names: Sequence[str], observed: Observed | None = None, states: States | None = None
+) -> Removal:
     """Determine which servers remain and which are stopped when the hosts or deployments in `names` are removed.
 
     A host that was replaced (redis_cluster_replaces) and is not in `names` neither remains nor is stopped.
     """
-    before = build_deployments(spec, observed)
+    before = build_deployments(spec, observed, states)
     removed = [before[name] for name in names if name in before]
     named = {*names, *(host for each in removed for host in each.instance_hosts)}
     gone = named | _find_replaced_hosts(spec.instances)
@@ -220,7 +231,8 @@ def plan_removal(spec: Spec, names: Sequence[str], observed: Observed | None = N
         },
         uninstalled,
     )
-    after = {name: _mark_gone(each, before[name], gone) for name, each in build_deployments(staying, observed).items()}
+    remaining = build_deployments(staying, observed, states)
+    after = {name: _mark_gone(each, before[name], gone) for name, each in remaining.items()}
     needed = {each.machine for each in staying.sentinels.values()}
     instances = {
         node.host: LeavingInstance(**vars(node), deployment=each.name, monitor=each.monitor)

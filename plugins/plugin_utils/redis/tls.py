@@ -6,6 +6,8 @@ linked     replication, Sentinels and the cluster bus use TLS; the plain port st
 required   TLS only
 
 Adjacent levels are compatible, so the servers of a deployment can change in any order.
+
+Only a routine run advances. Operations and the doctor first read the servers' TlsState, and stay at that level.
 """
 
 from __future__ import annotations
@@ -17,10 +19,14 @@ from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.instance.results import InstanceReport
 from ...module_utils.redis.tls import LEVELS, LINKED
+from ...module_utils.redis.tls_state import TlsState
+from ..common.results import Register, Results
 from .spec import BOTH, OFF, REQUIRED, DeploymentSpec, Spec
 
 # The results of the action observe by host. None stands for a host that could not be inspected.
 Observed = Mapping[str, RedisObservation | None]
+# The results of redis_tls_state by host, for the configured instances that an operation has reached.
+States = Mapping[str, TlsState]
 
 # Cistern manages these directives unless redis_tls is off.
 MANAGED_DIRECTIVES = (
@@ -65,6 +71,50 @@ def plan_levels(spec: Spec, observed: Observed) -> dict[str, str]:
         for group in [related] if is_required or is_linked else [[each] for each in related]:
             found |= dict.fromkeys((each.name for each in group), _plan_shared_level(group, observed))
     return found
+
+
+def read_states(results: Results, spec: Spec) -> States:
+    """Return the states that an operation or the doctor has read. A routine run discards them."""
+    found = {host: results.get(Register.REDIS_TLS_STATE, TlsState, host) for host in spec.instances}
+    return {host: each for host, each in found.items() if each and each.level in LEVELS}
+
+
+def _list_states(deployment: DeploymentSpec, states: States) -> list[TlsState]:
+    return [states[host] for host in deployment.instance_hosts if host in states]
+
+
+def hold_levels(spec: Spec, planned: Mapping[str, str], states: States) -> dict[str, str]:
+    """Return `planned` with the current level of each deployment that has `states`.
+
+    If the servers differ, a run was interrupted. The last complete level is then the farthest from redis_tls.
+    """
+    held = {}
+    for name, deployment in spec.deployments.items():
+        if found := sorted((each.level for each in _list_states(deployment, states)), key=_get_level_index):
+            held[name] = found[0 if _get_level_index(found[0]) < _get_level_index(deployment.first.tls) else -1]
+    # A shared Sentinel has one port, also for the deployments that an operation does not contact.
+    for group in group_by_shared_sentinel(spec.deployments.values()):
+        level = next((held[each.name] for each in group if each.name in held), "")
+        for each in group if level else ():
+            if has_tls_between_servers(planned[each.name]) != has_tls_between_servers(level):
+                held.setdefault(each.name, level)
+    return {**planned, **held}
+
+
+def hold_client_authentication(deployment: DeploymentSpec, states: States) -> str:
+    """Return the servers' tls-auth-clients, or "" without `states`. If they differ, "optional" suits all of them."""
+    found = {each.clients for each in _list_states(deployment, states)}
+    return "" if not found else found.pop() if found in ({"no"}, {"yes"}) else "optional"
+
+
+def refuse_interrupted_migration(deployment: DeploymentSpec, states: States) -> Iterator[Finding]:
+    """Yield an error if the servers are at different levels. An operation that configures them would move some back."""
+    if len(levels := {each.level for each in _list_states(deployment, states)}) > 1:
+        problem = (
+            f"a run that changes redis_tls has not reached all servers, which are at {' and '.join(sorted(levels))}"
+        )
+        remedy = "Run cistern.core.site first, then repeat this operation"
+        yield Finding("TLS_MIGRATION_IN_PROGRESS", problem, remedy, f"deployment {deployment.name}")
 
 
 def _plan_shared_level(group: Sequence[DeploymentSpec], observed: Observed) -> str:

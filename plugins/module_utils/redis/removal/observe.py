@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from ...host import files, fs, systemd
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import configuration, connection, data_files, flavors, runtime, tls, topology, write_block
+from .. import configuration, connection, data_files, flavors, runtime, tls_state, topology, write_block
 from ..cluster.observe import Nodes
 from ..connection import Client, parse_pairs
 from ..sentinel.conf import parse_config
@@ -157,17 +157,14 @@ def _query_shard_primary(nodes: Nodes, own_id: str, own_endpoint: str) -> NodeSt
 
 
 def _refuse_during_tls_migration(deployment: Deployment, conf: str) -> None:
-    """Raise Refused if the deployment is switching TLS on or off, because its ports may differ from the inventory."""
-    names = ("port", "tls-port", "tls-cert-file", "tls-replication", "tls-cluster")
-    present = tls.detect_tls_migration_level(
-        {name: configuration.get_directive_value(conf, name, "0") for name in names} if conf else {}
-    )
+    """Raise Refused if an interrupted run has left this instance at another TLS level than its deployment."""
+    present = tls_state.parse_state(conf).level
     if present and present != deployment.tls:
         raise Refused(
             Finding(
                 "TLS_MIGRATION_IN_PROGRESS",
                 f"{deployment.name} is migrating from the TLS mode {present} to {deployment.tls}. Nothing was removed",
-                "Run cistern.core.redis until the migration is complete, then rerun the removal.",
+                "Run cistern.core.site, then rerun the removal.",
                 subject="redis_tls",
             )
         )
