@@ -21,7 +21,10 @@
   gather_facts: false
   tasks:
     - name: Fail if the run excludes a host that uses the rotated passwords
-      ansible.builtin.import_role: {name: cistern.core.redis, tasks_from: validate, rolespec_validate: false}
+      cistern.core.redis_check:
+      register: __redis_check
+      run_once: true
+      check_mode: false
       vars: {__cistern_operation: redis_rotate_scope}
       tags: [always]
 

@@ -5,7 +5,7 @@
 - name: Read the servers' current TLS settings  # noqa: ignore-errors
   cistern.core.redis_tls_state:
   register: __redis_tls_state
-  when: __cistern_operation | default('') not in ['', 'redis_image', 'redis_rotate_scope']
+  when: __cistern_operation | default('') not in ['', 'redis_image']
   ignore_unreachable: true
   ignore_errors: true
   # Together with ignore_unreachable, this keyword would end the play without a message.
