@@ -71,7 +71,8 @@ def format_error(error: Exception, context: str = "") -> Finding:
     """Return an error as a sentence."""
     cause = Finding.from_error("SWITCHOVER_FAILED", error)
     text = context + cause.text
-    return Finding(cause.code, f"{text[:1].upper()}{text[1:]}.")
+    remedy = "If the inventory has a new password, run cistern.core.redis_rotate first" if "WRONGPASS" in text else ""
+    return Finding(cause.code, f"{text[:1].upper()}{text[1:]}.", remedy)
 
 
 def main() -> None:

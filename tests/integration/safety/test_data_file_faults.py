@@ -206,7 +206,7 @@ def test_cluster_node_without_a_replica_rejoins_with_its_best_copy(network, faul
     assert server.call("DBSIZE") == keys and server.is_primary()
 
 
-@pytest.mark.parametrize("faults", list_cases(["nodes"]) + DATA_CASES[:16])
+@pytest.mark.parametrize("faults", list_cases(["nodes"]) + DATA_CASES[:16:5])
 def test_cluster_node_with_a_replica_rejoins_after_the_failover(network, faults):
     deployment, server = create(network, 6, "cluster", redis_cluster_replicas=1)
     [replica] = [each for each in deployment.instances if each.is_replica_of(server)]

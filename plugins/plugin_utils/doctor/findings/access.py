@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ....module_utils.doctor.redis import RedisState
 from ....module_utils.doctor.service import TIMED_OUT, FileLimit, ServerState
 from ....module_utils.host import versions
+from ....module_utils.host.quoting import format_extra_variable
 from ...redis.deployments import Deployment
 from ...redis.spec import Instance, Sentinel
 from ..diagnosis import (
@@ -49,6 +50,13 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         yield from _check_mixed_versions(case, deployment, Part.SENTINEL)
 
 
+def _awaits_rotation(case: Diagnosis, deployment: Deployment, part: Part) -> bool:
+    """Whether all running servers of a deployment, and their files, have another password than the inventory."""
+    states = [case.get_server(node.host, part) for node in list_members(deployment, part)]
+    running = [each for each in states if each and each.unit.is_active]
+    return bool(running) and all(each.login == "refused" and not each.file.has_password for each in running)
+
+
 def _check_login(case: Diagnosis, server: Instance | Sentinel, state: ServerState) -> Iterator[DoctorFinding]:
     host, part, reply = server.name, get_part(server), {"reply": state.reply}
     if state.login == "refused":
@@ -59,6 +67,10 @@ def _check_login(case: Diagnosis, server: Instance | Sentinel, state: ServerStat
         cause = Cause({}, case.format_reprovision_command(host))
         if state.file.has_password and not state.responds:
             cause = suggest_restart(case, server, state, PASSWORD_CHANGED)
+        elif (deployment := case.find_deployment(server)) and _awaits_rotation(case, deployment, part):
+            # A routine run would revoke the password that the applications use.
+            fix = case.format_playbook_command("redis_rotate", format_extra_variable("cistern_target", deployment.name))
+            cause = Cause({"recovery": "The inventory has a new password. Rotate it before any other operation."}, fix)
         yield case.make_finding(f"{part.name}_PASSWORD_REFUSED", host, text, {**evidence, **cause.evidence}, cause.fix)
     elif state.login == "not needed":
         text = f"{part.value} does not require a password."
