@@ -11,6 +11,9 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus]}
 
+- name: Read the Redis servers' TLS settings
+  ansible.builtin.import_playbook: plays/read_tls.yml
+
 - name: Check that the inventory has application hosts
   hosts: all
   gather_facts: false

@@ -10,6 +10,9 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [redis, citus, monitoring]}
 
+- name: Read the Redis servers' TLS settings
+  ansible.builtin.import_playbook: plays/read_tls.yml
+
 - name: Provision monitoring
   hosts: ~^(redis|redis_sentinel|citus|monitoring)$
   become: true

@@ -11,6 +11,9 @@
   ansible.builtin.import_playbook: plays/preflight.yml
   vars: {__cistern_groups: [app]}
 
+- name: Read the Redis servers' TLS settings
+  ansible.builtin.import_playbook: plays/read_tls.yml
+
 - name: Provision the Redis proxies
   hosts: app
   become: true
