@@ -26,6 +26,8 @@ from .info import Info
 CHECK_RDB = flavors.LOCAL.format_program_path("check-rdb")
 FSTAB, MOUNTS = "/etc/fstab", "/proc/self/mounts"
 LOG_BYTES = 32 << 10
+# Files that change within this time were handled together, as by `chown -R`.
+COPY_SECONDS = 1
 # Log messages after which the files may not load. After a short write, Redis 7.0 to 8.0 leave zero bytes in the AOF.
 _SUSPICIOUS = re.compile(
     "reading the append only file|writing to the AOF|AOF write error|Short read or OOM|Internal error in RDB reading"
@@ -160,6 +162,10 @@ def _get_last_write(files: dict[str, os.stat_result]) -> float:
     return max((found.st_mtime for found in files.values()), default=0)
 
 
+def _get_last_change(files: dict[str, os.stat_result]) -> float:
+    return max((found.st_ctime for found in files.values()), default=0)
+
+
 def _compare_copies(settings: Settings, is_thorough: bool) -> Survey:
     rdb_files, aof_files = data_files.list_files(settings)
     dump = data_files.get_path(settings, "dbfilename")
@@ -177,7 +183,9 @@ def _compare_copies(settings: Settings, is_thorough: bool) -> Survey:
     snapshot = data_files.inspect_rdb_and_aof_files({**settings, "appendonly": "no"}, has_snapshot)
     replayed = data_files.inspect_segments(settings, aof.segments)
     is_later = _get_last_write(rdb_files) >= _get_last_write(aof_files)
-    disagrees = has_snapshot and _contradicts(snapshot, replayed, aof, is_later)
+    # `cp -p` and rsync keep the modification time of a snapshot that the operator copies in, but not its change time.
+    is_copied_in = _get_last_change(rdb_files) > _get_last_change(aof_files) + COPY_SECONDS
+    disagrees = has_snapshot and _contradicts(snapshot, replayed, aof, is_later or is_copied_in)
     if is_sound:
         return _describe_disagreement(settings, snapshot, replayed) if disagrees else Survey()
     defects = aof.defects if _uses_aof(settings) else [f"{dump} is damaged"]

@@ -8,11 +8,12 @@ import itertools
 import os
 import pwd
 import shutil
+import time
 
 import local_host
 import local_start_guard
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors
+from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, loading
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment, run_suggested_command
 from local_host import ModuleFailed
@@ -241,13 +242,16 @@ def test_planned_restart_replaces_a_file_that_was_damaged_while_the_server_ran(n
 
 
 @pytest.mark.smoke
-def test_imports_a_snapshot_as_documented(network):
+@pytest.mark.parametrize("copy", [shutil.copy, shutil.copy2], ids=["new", "old"])
+def test_imports_a_snapshot_as_documented(network, copy):
     _other, source = create(network, 1, "standalone", name="old")
     source.call("SET", "imported", 1)
     source.call("SAVE")
     deployment, server = create(network, 1, "standalone")
     server.service.stop()
-    shutil.copy(source.data_directory / "dump.rdb", server.data_directory / "dump.rdb")
+    stopped = time.time()
+    wait_for(lambda: time.time() > stopped + loading.COPY_SECONDS)
+    copy(source.data_directory / "dump.rdb", server.data_directory / "dump.rdb")
     assert run(deployment) == {"REDIS_DATA_IGNORED"} == follow_doctor(deployment, server)
 
     (server.data_directory / "appendonlydir").rename(server.data_directory / "appendonlydir.unused")

@@ -89,6 +89,20 @@ def test_sentinel_does_not_promote_its_preferred_replica_if_that_one_cannot_save
     assert failing.get_config("replica-priority") == "1"
 
 
+def test_switchover_moves_a_replica_that_sentinel_considers_down_because_it_cannot_save(network):
+    cache = SentinelDeployment(network, redis_config={"appendonly": True}).converge().wait_until_healthy()
+    primary, (failing, sound) = cache.primary, cache.replicas
+    wait_for(lambda: all(each.get_config("replica-priority") == "100" for each in cache.replicas), 60)
+    with full_disks(failing):
+        wait_for(lambda: primary.call("SET", "large", os.urandom(MAX_FILE_BYTES).hex()), 60)
+        for sentinel in cache.sentinels:
+            wait_for(lambda each=sentinel: "s_down" in str(each.call("SENTINEL", "REPLICAS", cache.monitor)), 60)
+        with raises(ModuleFailed, "REDIS_REPLICA_NOT_WRITABLE", failing.name):
+            cache.switch_over(to=failing.name)
+        assert cache.switch_over()["primary"] == sound.name
+        assert failing.is_replica_of(sound)
+
+
 def run_promotion_of_the_doctor(deployment, replica):
     """Run the module with the options of the command that the doctor prints for `replica`."""
     found = diagnose_deployment(deployment)

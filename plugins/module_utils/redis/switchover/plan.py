@@ -228,7 +228,16 @@ def _plan_with_sentinel(
     eligible: Sequence[Node],
 ) -> list[SwitchoverStep]:
     """Sentinel could promote any of the `candidates`, and must choose one of the `eligible`."""
-    coordinator = _select_coordinator(deployment, state, eligible)
+    # A replica that cannot save replies to PING with MISCONF. Sentinel then neither promotes nor reconfigures it.
+    errors = {endpoint for endpoint, each in state.limits.items() if each.disk_error}
+    failing = [node for node in deployment.nodes if node != primary and node.endpoint in errors]
+    try:
+        coordinator = _select_coordinator(deployment, state, eligible)
+    except SentinelsNotReady as error:
+        if not target or target not in failing:
+            raise
+        [risk] = successor.find_disk_obstacle(target.host, state.limits[target.endpoint])
+        raise Refused(Finding(risk.code, risk.loss, risk.alternative)) from error
     priorities = {node: _get_priority(state, node) for node in candidates}
     # Sentinel selects the lowest priority value. The offset only breaks ties.
     rivals = [node for node in candidates if node not in eligible and priorities[node] <= priorities[eligible[-1]]]
@@ -244,6 +253,7 @@ def _plan_with_sentinel(
         steps.StartFailover(coordinator, eligible),
         steps.AttachReplica(primary, target),
         steps.ResumeWrites(primary),
+        *(steps.AttachReplica(node, target) for node in failing if node != target),
         *(steps.RestorePriority(node, priorities[node]) for node in rivals),
         steps.WaitForSync(),
     ]
