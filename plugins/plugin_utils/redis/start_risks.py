@@ -49,12 +49,15 @@ def _compare_stopped_instances(name: str, stopped: Mapping[str, StoppedInstance]
         if primary is None or primary == host or primary not in stopped:
             continue
         newest = data_sets.determine_which_has_newer_data(data[primary], dataclasses.replace(data[host], age=None))
+        start = f"`systemctl start {member.unit}` there"
+        if member.needs_repair:
+            start = f"cistern.core.redis --limit {host}"
         if newest is Newest.UNCLEAR:
             yield Risk(
                 "REDIS_STOPPED_REPLICA_NEWER",
                 f"The files on {host} contain {data[host]} and may be newer than those on {primary}, the stopped "
                 f"primary of {name} ({data[primary]}). Starting that primary would overwrite the replica's files.",
-                f"To keep the data of {host}, run `systemctl start {member.unit}` there and rerun with "
+                f"To keep the data of {host}, run {start} and rerun with "
                 f"`-e cistern_confirm={primary}`. {primary} then keeps a copy of its files. "
                 f"Confirming {host} instead replaces the data on {host}.",
                 host,
@@ -64,7 +67,7 @@ def _compare_stopped_instances(name: str, stopped: Mapping[str, StoppedInstance]
                 "REDIS_STOPPED_REPLICA_NEWER",
                 f"The files on {host} contain {data[host]}, including writes that are missing on {primary}, the "
                 f"stopped primary of {name} ({data[primary]}).",
-                f"Run `systemctl start {member.unit}` on {host} and rerun to recover them. "
+                f"To recover them from {host}, run {start} and rerun. "
                 f"Confirming {host} instead discards those writes.",
                 host,
             )

@@ -193,6 +193,20 @@ def test_primary_recovers_all_keys_from_its_replica_without_a_decision(network, 
     assert [each.call("DBSIZE") for each in deployment.instances] == [ALL, ALL]
 
 
+def test_stopped_replica_with_damaged_files_is_started_by_a_run_of_its_own(network):
+    deployment, primary = create(network, 2, "replication")
+    replica = deployment.instances[1]
+    for each in (replica, primary):
+        each.service.stop()
+        damage(each, {"manifest": "truncated"})
+    with pytest.raises(ModuleFailed, match=f"REDIS_STOPPED_REPLICA_NEWER.*--limit {replica.name}"):
+        deployment.converge()
+    replica.configure()
+    deployment.variables["cistern_confirm"] = primary.name
+    assert not run(deployment)
+    wait_for(lambda: [each.call("DBSIZE") for each in deployment.instances] == [ALL, ALL], 60)
+
+
 @pytest.mark.parametrize("faults", list_cases([*PATTERNS], required="nodes"))
 def test_cluster_node_without_a_replica_rejoins_with_its_best_copy(network, faults):
     deployment, server = create(network, 3, "cluster", redis_cluster_replicas=0)

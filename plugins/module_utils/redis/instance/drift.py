@@ -186,7 +186,8 @@ def _summarize_stopped(spec: InstanceSpec, state: InstanceState) -> StoppedInsta
         return None
     primary = replication_risks.predict_primary(spec, state)
     data = replication_risks.find_replica_to_recover_from(spec, state)[1]
-    return StoppedInstance(primary and spec.deployment.hosts.get(primary, primary), data, spec.unit, spec.is_confirmed)
+    host = primary and spec.deployment.hosts.get(primary, primary)
+    return StoppedInstance(host, data, spec.unit, spec.is_confirmed, needs_repair=bool(state.survey.problem))
 
 
 def _summarize_candidate(spec: InstanceSpec, state: InstanceState) -> PrimaryCandidate | None:

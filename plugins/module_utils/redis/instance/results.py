@@ -49,6 +49,8 @@ class StoppedInstance:
     data: DataSet
     unit: str
     confirmed: bool
+    # Whether only a run can start it, because its data files need a repair.
+    needs_repair: bool = False
 
 
 @dataclass(frozen=True)
