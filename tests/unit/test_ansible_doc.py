@@ -80,13 +80,10 @@ def test_every_role_entry_point_is_documented(name):
 
 
 def test_entry_points_used_by_playbooks_are_documented():
-    internal = {("redis", "validate")}  # It uses the variables of main.
     texts = "".join(path.read_text(encoding="utf-8") for path in ROOT.glob("playbooks/*.yml"))
     entered = set(re.findall(r"name: (?:cistern\.core\.)?(\w+),?\s+tasks_from: (\w+)", texts))
-    assert internal < entered
-    assert {
-        (role, entry) for role in NAMES["role"] for entry in ansible_doc("role")[role]["entry_points"]
-    } >= entered - internal
+    assert entered
+    assert {(role, entry) for role in NAMES["role"] for entry in ansible_doc("role")[role]["entry_points"]} >= entered
 
 
 # -- Actions without a module

@@ -8,6 +8,7 @@ keeps_sentinel_from_choosing_replica_that_cannot_save:
     - [SWITCHOVER_START_FAILOVER, redis3]
     - [SWITCHOVER_ATTACH_REPLICA, redis1]
     - SWITCHOVER_RESUME_WRITES
+    - [SWITCHOVER_ATTACH_REPLICA, redis2]
     - [SWITCHOVER_RESTORE_PRIORITY, redis2, 100]
     - SWITCHOVER_WAIT_FOR_SYNC
 
