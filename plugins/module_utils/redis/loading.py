@@ -52,7 +52,7 @@ class Survey:
     alternative: str = ""
     # Whether only the operator can make the files usable.
     is_blocked: bool = False
-    # Whether it is unknown which copy is better. A confirmation then selects the AOF.
+    # Whether it is unknown which copy is better. A start then uses the AOF, and keeps a copy of all files.
     is_ambiguous: bool = False
     # The repair: the files to move aside, and the content of the AOF that replaces them.
     unusable: list[str] = field(default_factory=list)
@@ -187,7 +187,9 @@ def _compare_copies(settings: Settings, is_thorough: bool) -> Survey:
     is_copied_in = _get_last_change(rdb_files) > _get_last_change(aof_files) + COPY_SECONDS
     disagrees = has_snapshot and _contradicts(snapshot, replayed, aof, is_later or is_copied_in)
     if is_sound:
-        return _describe_disagreement(settings, snapshot, replayed) if disagrees else Survey()
+        # An older snapshot with more keys is normal after deletions, but the next save would replace it.
+        is_larger = replayed.exact and _count(snapshot) > _count(replayed)
+        return _describe_disagreement(settings, snapshot, replayed) if disagrees else Survey(is_ambiguous=is_larger)
     defects = aof.defects if _uses_aof(settings) else [f"{dump} is damaged"]
     found = Survey(
         Finding("REDIS_DATA_CORRUPT", f"Redis cannot load all of its data: {'; '.join(defects)}"),

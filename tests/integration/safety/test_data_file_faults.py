@@ -255,6 +255,15 @@ def test_planned_restart_replaces_a_file_that_was_damaged_while_the_server_ran(n
     assert server.call("DBSIZE") == ALL and identity == (is_cluster and server.call("CLUSTER MYID"))
 
 
+def test_start_keeps_an_older_snapshot_that_has_more_keys(network):
+    deployment, server = create(network, 1, "standalone")
+    server.call("DEL", *server.call("KEYS", "*")[1:])
+    server.service.kill()
+    snapshot = (server.data_directory / "dump.rdb").read_bytes()
+    assert not run(deployment) and server.call("DBSIZE") == 1
+    assert [path.read_bytes() for path in server.data_directory.glob("cistern-kept-*/dump.rdb")] == [snapshot]
+
+
 @pytest.mark.smoke
 @pytest.mark.parametrize("copy", [shutil.copy, shutil.copy2], ids=["new", "old"])
 def test_imports_a_snapshot_as_documented(network, copy):
