@@ -28,6 +28,26 @@ Error: type[Exception] = psycopg2.Error if psycopg2 else RuntimeError
 # This advisory lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server
 # finishes its last statement.
 LOCK = "pg_catalog.hashtext('cistern')"
+# The options of every session. They take precedence over those that the database's owner or citus_config sets for
+# clients, which could change how a statement is parsed, resolves names, times out, or who runs it.
+SESSION_OPTIONS = (
+    "search_path=pg_catalog",
+    "role=none",
+    "client_encoding=UTF8",
+    "standard_conforming_strings=on",
+    "backslash_quote=safe_encoding",
+    "array_nulls=on",
+    "transform_null_equals=off",
+    "quote_all_identifiers=off",
+    "xmloption=content",
+    "DateStyle=ISO",
+    "IntervalStyle=postgres",
+    r"default_transaction_isolation=read\ committed",
+    "statement_timeout=0",
+    "lock_timeout=0",
+    "idle_session_timeout=0",
+    "idle_in_transaction_session_timeout=0",
+)
 # The session setting that gives a deadline to observations.
 OBSERVE_TIMEOUT = "statement_timeout=2min"
 # The application queues behind a statement that waits for a lock. YieldingSession cancels the statement at the
@@ -197,11 +217,9 @@ def query_all_nodes(session: Session, query: str) -> list[Reply]:
 
 
 def _open_session(timeout: str = "", **parameters: Any) -> Session:
-    """Open an autocommit session with these libpq parameters.
-
-    search_path is restricted because the database owner could define functions and operators that mask built-in ones.
-    """
-    options = f"{os.environ.get('PGOPTIONS', '')} -c search_path=pg_catalog{f' -c {timeout}' if timeout else ''}"
+    """Open an autocommit session with SESSION_OPTIONS and these libpq parameters."""
+    settings = (f"-c {each}" for each in (*SESSION_OPTIONS, timeout) if each)
+    options = " ".join([os.environ.get("PGOPTIONS", ""), *settings])
     connection = psycopg2.connect(
         connect_timeout=10,
         application_name="cistern",
@@ -210,7 +228,11 @@ def _open_session(timeout: str = "", **parameters: Any) -> Session:
         **parameters,
     )
     connection.autocommit = True
-    return Session(connection)
+    session = Session(connection)
+    # Before PostgreSQL 17, this option would prevent the connection.
+    if connection.server_version >= 170000:
+        session.execute("SET transaction_timeout = 0")
+    return session
 
 
 def connect(where: Connection, timeout: str = "") -> Session:

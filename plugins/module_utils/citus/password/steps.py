@@ -71,32 +71,18 @@ class RemovePassword(RoleStep):
         target.session.execute(f"ALTER ROLE {target.session.quote_identifier(self.role)} PASSWORD NULL")
 
 
-@dataclass(frozen=True)
-class _RoleSetting:
-    """A setting made with ALTER ROLE ... SET."""
-
-    # An IN DATABASE clause, or "".
-    scope: str
-    name: str
-    value: str
-
-
 def _make_role_act_as_owner(session: Session, name: str, owner: str) -> None:
-    """Make sessions of a role run as the database owner (SET role), and copy the owner's role settings to it."""
-    settings = session.fetch_rows(
-        _RoleSetting,
-        "SELECT coalesce(' IN DATABASE ' || pg_catalog.quote_ident(datname), '') AS scope,"
-        " split_part(each, '=', 1) AS name, substr(each, strpos(each, '=') + 1) AS value"
-        " FROM pg_catalog.pg_db_role_setting s LEFT JOIN pg_catalog.pg_database d ON d.oid = s.setdatabase"
-        " JOIN pg_catalog.pg_roles r ON r.oid = s.setrole, unnest(setconfig) each WHERE r.rolname = %s",
-        [owner],
-    )
-    role = session.quote_identifier(name)
+    """Make sessions of a role run as the database owner (SET role), and copy the owner's role settings to it.
+
+    The application chooses those settings, so they are copied within the catalog and never become part of a statement.
+    """
+    role, source = map(session.quote_identifier, (name, owner))
     session.execute("BEGIN")
-    session.execute(f"ALTER ROLE {role} RESET ALL")
-    for setting in settings:
-        # FROM CURRENT lets the server quote list values such as search_path.
-        session.execute("SELECT pg_catalog.set_config(%s, %s, true)", [setting.name, setting.value])
-        session.execute(f"ALTER ROLE {role}{setting.scope} SET {setting.name} FROM CURRENT")
-    session.execute(f"ALTER ROLE {role} SET role = {session.quote_identifier(owner)}")
+    session.execute("DELETE FROM pg_db_role_setting WHERE setrole = %s::regrole", [role])
+    session.execute(
+        "INSERT INTO pg_db_role_setting (setdatabase, setrole, setconfig)"
+        " SELECT setdatabase, %s::regrole, setconfig FROM pg_db_role_setting WHERE setrole = %s::regrole",
+        [role, source],
+    )
+    session.execute(f"ALTER ROLE {role} SET role = {source}")
     session.execute("COMMIT")
