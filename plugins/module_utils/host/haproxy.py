@@ -39,14 +39,17 @@ def format_unit_name(service: str) -> str:
 
 
 def suggest_restart_if_frozen(finding: Finding, unit: str, error: Exception) -> Finding:
-    """If a proxy's socket is open but silent, put a command into the finding's remedy and its value `restart`.
+    """If a proxy's socket is open but silent, put a command into the finding's remedy, and set `is_frozen`.
 
     systemd considers such a unit active, so a run does not start it. A frozen worker would not react to SIGTERM.
     """
     if not isinstance(error, (socket.timeout, BlockingIOError)):
         return finding
-    command = f"systemctl kill --signal=KILL {unit}; systemctl restart {unit}"
-    return replace(finding, remedy=f"The process is frozen. Run: {command}", values={"restart": command})
+    return replace(finding, remedy=f"The process is frozen. Run: {format_restart(unit)}", values={"is_frozen": True})
+
+
+def format_restart(unit: str) -> str:
+    return f"systemctl kill --signal=KILL {unit}; systemctl restart {unit}"
 
 
 def format_socket_path(service: str) -> str:

@@ -23,13 +23,19 @@ def _quote_for_shell(statement: str) -> str:
     return shlex.quote(statement) if re.search(r'["$`\\!;&|]', statement) else f'"{statement}"'
 
 
+def _escape(text: str, escape: str) -> str:
+    """Leave no character that a shell interprets. A command that is copied from JSON loses its quotes."""
+    return re.sub(r"[^A-Za-z0-9_ .,:@/+=-]", lambda found: escape.format(ord(found[0])), text)
+
+
 def quote_literal(text: str) -> str:
-    escaped = "".join(each if each.isprintable() and each not in "'\\" else f"\\U{ord(each):08x}" for each in text)
+    escaped = _escape(text, "\\U{:08x}")
     return f"'{text}'" if escaped == text else f"E'{escaped}'"
 
 
 def quote_identifier(name: str) -> str:
-    return '"' + name.replace('"', '""') + '"'
+    escaped = _escape(name, "\\+{:06x}")
+    return f'"{name}"' if escaped == name else f'U&"{escaped}"'
 
 
 def format_termination(condition: str) -> str:

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ....module_utils.doctor.application import AppState, ClientAttempt
+from ....module_utils.host import haproxy
 from ....module_utils.host.endpoint import Endpoint
 from ....module_utils.host.findings import Finding
 from ....module_utils.redis.replies import Kind, classify
@@ -50,12 +51,11 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
 def _describe_proxy_problem(case: Diagnosis, host: str, finding: Finding) -> DoctorFinding:
     """Suggest the proxy's playbook only for a fault of the proxy itself."""
     name, evidence = str(finding.values.get("deployment", "")), {}
-    fix = case.format_playbook_command(
-        "citus_proxy" if finding.code.startswith("CITUS_") else "redis_proxy", limit=host
-    )
-    if finding.values.get("restart"):
+    service = "citus" if finding.code.startswith("CITUS_") else "redis"
+    fix = case.format_playbook_command(f"{service}_proxy", limit=host)
+    if finding.values.get("is_frozen"):
         evidence["recovery"] = "The process is frozen. It holds no data, and clients reconnect after the restart."
-        fix = str(finding.values["restart"])
+        fix = haproxy.format_restart(haproxy.format_unit_name(service))
     elif finding.code == "REDIS_PROXY_NO_MAJORITY":
         fix = case.format_playbook_command("redis")
     elif finding.code == "REDIS_PROXY_NO_REPLICA":
