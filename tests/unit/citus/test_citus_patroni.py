@@ -83,6 +83,11 @@ LOWERED_ON_PRIMARY = {"patroni": {"control": {"limits": {"max_connections": 50}}
 PLANS = {
     "converged": ({}, {}, []),
     "former primary after a failover": ({}, STANDBY, []),
+    "recovery settings that Patroni has removed": (
+        {},
+        {"running": {"settings": {"recovery_target_timeline": {"setting": "latest", "pending_restart": True}}}},
+        [],
+    ),
     "paused by the operator": ({}, {"patroni": {"settings": {"pause": True}}}, []),
     "added Patroni setting": ({"patroni": {"settings": {"others": {"a": 1}}}}, {}, [StorePatroniSettings]),
     "stored Patroni setting": (

@@ -220,6 +220,9 @@ def find_restart_reasons(spec: DesiredServer, state: ServerState) -> list[str]:
     new_values = {**state.new_values, **limits}
     reasons = ["requested"] if spec.force else []
     for name, known in sorted(state.running.settings.items()):
+        # Patroni removes its recovery settings after a promotion, and they matter only during a recovery.
+        if state.patroni.is_managed and name.startswith("recovery_target") and name not in spec.settings:
+            continue
         is_pending = known.pending_restart and name not in limits
         if not is_pending and new_values.get(name, known.setting) == known.setting:
             continue
