@@ -31,6 +31,8 @@ DEFAULTS: dict[str, object] = {
 }
 # Without a synchronous standby a failover can lose commits, so a crashed primary gets time to recover.
 ASYNCHRONOUS_START_SECONDS = 30
+# A synchronous standby has every commit, however much uncommitted WAL it lacks. Patroni's default is 1 MB in all modes.
+SYNCHRONOUS_LAG_BYTES = 1 << 50
 POSTGRESQL_DEFAULTS: dict[str, object] = {"use_pg_rewind": True}
 # The keys that Cistern reads itself.
 FIELDS = ("ttl", "loop_wait", "retry_timeout", "synchronous_mode", "synchronous_mode_strict")
@@ -79,6 +81,8 @@ def resolve_settings(config: Mapping[str, object]) -> PatroniSettings:
             found[key] = convert_value(value, {"type": KNOWN.get(key, "")})
     if not found["synchronous_mode"] and "primary_start_timeout" not in config:
         found["primary_start_timeout"] = ASYNCHRONOUS_START_SECONDS
+    if found["synchronous_mode"]:
+        found.setdefault("maximum_lag_on_failover", SYNCHRONOUS_LAG_BYTES)
     fields = {key: found.pop(key) for key in FIELDS}
     section = POSTGRESQL_DEFAULTS | records.load(dict[str, object], found.pop("postgresql"))
     postgresql = {"parameters": {}, "others": section}

@@ -5,6 +5,7 @@ import errno
 import os
 import signal
 import subprocess
+import time
 
 import psycopg2
 import pytest
@@ -51,6 +52,23 @@ def refuse_new_sessions(member):
         return True
 
     eventually(is_refused)
+
+
+def test_synchronous_standby_takes_over_although_it_lacks_much_uncommitted_work(group):
+    group.start()
+    commit_rows(group.primary)
+    receiver = group.standby.value("SELECT pid FROM pg_stat_wal_receiver")
+    with contextlib.closing(group.primary.connect("chat")) as loader:
+        os.kill(receiver, signal.SIGSTOP)
+        try:
+            loader.cursor().execute("BEGIN; CREATE TABLE bulk AS SELECT generate_series(1, 1000000)")
+            # Patroni compares the standby with the position that the leader stores in each loop.
+            time.sleep(4)
+            group.primary.stop()
+        finally:
+            os.kill(receiver, signal.SIGCONT)
+    eventually(group.standby.is_primary)
+    assert_standby_has_taken_over(group)
 
 
 def test_crash_causes_a_failover_and_a_switchover_leads_back(group):
