@@ -6,6 +6,9 @@ import contextlib
 import json
 import os
 import pwd
+import random
+import secrets
+import time
 from collections.abc import Callable, Iterator, Sequence
 from concurrent import futures
 from dataclasses import dataclass, replace
@@ -25,9 +28,9 @@ except ImportError:  # A new host in check mode has neither the driver nor a ser
 T = TypeVar("T")
 
 Error: type[Exception] = psycopg2.Error if psycopg2 else RuntimeError
-# This advisory lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server
-# finishes its last statement.
-LOCK = "pg_catalog.hashtext('cistern')"
+# This lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server finishes
+# its last statement.
+LOCK = "cistern"
 # The options of every session. They take precedence over those that the database's owner or citus_config sets for
 # clients, which could change how a statement is parsed, resolves names, times out, or who runs it.
 SESSION_OPTIONS = (
@@ -67,10 +70,11 @@ SELECT coalesce(json_agg(json_build_object(
     'began', coalesce(xact_start::text, ''), 'seconds', coalesce(extract(epoch FROM now() - xact_start)::int, 0))
     ORDER BY xact_start), '[]')
 FROM queue LEFT JOIN pg_stat_activity USING (pid) WHERE cardinality(pg_blocking_pids(pid)) = 0"""
-_LOCK_HOLDERS = f"""
+_LOCK_HOLDERS = """
 SELECT a.pid, date_trunc('second', now() - a.query_start)::text AS since
-FROM pg_catalog.pg_locks l JOIN pg_catalog.pg_stat_activity a USING (pid)
-WHERE l.locktype = 'advisory' AND l.granted AND l.objid::bigint = {LOCK} & 4294967295::bigint"""
+FROM pg_locks l JOIN pg_stat_activity a USING (pid)
+WHERE l.locktype = 'advisory' AND l.granted AND l.objsubid = 2 AND l.classid = hashtext(%s)::oid
+    AND a.datname = current_database() AND a.usename = session_user AND a.pid <> pg_backend_pid()"""
 
 
 class Absent(Exception):
@@ -380,13 +384,28 @@ class _LockHolder:
     since: str | None
 
 
+def try_lock(session: Session, name: str) -> bool:
+    """Take a named lock until the session ends, unless another session of the superuser holds it.
+
+    Any client can take any advisory lock. Each session therefore takes its own, with a random second key, and then
+    looks for those of others. If two sessions do so at the same time, at least one of them fails.
+    """
+    keys = [name, secrets.randbits(31)]
+    if not session.fetch_value(bool, "SELECT pg_try_advisory_lock(hashtext(%s), %s)", keys):
+        return False
+    if is_taken := bool(session.fetch_rows(_LockHolder, _LOCK_HOLDERS, [name])):
+        session.execute("SELECT pg_advisory_unlock(hashtext(%s), %s)", keys)
+        time.sleep(random.uniform(0, 0.2))  # Otherwise two jobs with the same schedule could collide again.
+    return not is_taken
+
+
 def acquire_advisory_lock(session: Session, seconds: float = 60) -> None:
     """Take the advisory lock that excludes other playbook runs. Raise Busy if it is still taken after `seconds`.
 
     The lock is held until the connection closes.
     """
-    if not wait.until(lambda: session.fetch_value(bool, f"SELECT pg_catalog.pg_try_advisory_lock({LOCK})"), seconds, 1):
-        holders = session.fetch_rows(_LockHolder, _LOCK_HOLDERS)
+    if not wait.until(lambda: try_lock(session, LOCK), seconds, 1):
+        holders = session.fetch_rows(_LockHolder, _LOCK_HOLDERS, [LOCK])
         processes = "; ".join(f"process {each.pid}, for {each.since}" for each in holders)
         problem = f"another Cistern run is changing this database ({processes}); retry when it has finished"
         raise Busy(Finding("CITUS_RUN_IN_PROGRESS", problem))

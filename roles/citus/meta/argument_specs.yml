@@ -172,7 +172,7 @@ argument_specs:
           - "Cistern's defaults are C(ttl: 20), C(loop_wait: 1), C(retry_timeout: 5), C(primary_start_timeout: 0), C(synchronous_mode: true),
             C(failsafe_mode: true), C(ignore_slots: [{type: logical}]) and C(postgresql: {use_pg_rewind: true})."
           - Without C(synchronous_mode), a failover can lose commits and leave distributed transactions partly committed.
-            C(primary_start_timeout) then defaults to 30.
+            C(primary_start_timeout) then defaults to 30, and C(maximum_lag_on_failover) to Patroni's 1 MB instead of no limit.
           - B(On change:) live. A deleted key returns to its default. Disabling C(synchronous_mode) needs the database name in C(cistern_confirm).
         type: dict
         default: {}
@@ -194,6 +194,7 @@ argument_specs:
       citus_user:
         description:
           - The application's database user (PostgreSQL login role). It owns the database.
+            Each run removes the attributes SUPERUSER, CREATEDB, CREATEROLE, REPLICATION and BYPASSRLS from it.
           - B(On change:) fixed after creation. For another login, use O(citus_users).
         type: str
         default: app

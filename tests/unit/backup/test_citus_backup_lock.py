@@ -15,7 +15,8 @@ from pgbackrest_fakes import Repository
 def coordinator(monkeypatch):
     """Return a fake coordinator. `answers` are the results of lock attempts; `reached` records connections."""
     found = types.SimpleNamespace(answers=[True], reached=[], clock=Clock(monkeypatch))
-    found.session = FakeSession(lambda *_query: found.answers.pop(0))
+    found.session = FakeSession(lambda *_query: None)
+    monkeypatch.setattr(nodes.client, "try_lock", lambda _session, _name: found.answers.pop(0))
 
     def connect(_local, *where):
         found.reached.append(where)

@@ -19,7 +19,7 @@ from .job import Job
 T = TypeVar("T")
 
 # The advisory lock on the coordinator that allows one backup at a time.
-BACKUP_LOCK = "pg_catalog.hashtext('cistern backup')"
+BACKUP_LOCK = "cistern backup"
 BACKUP_LOCK_TIMEOUT_SECONDS = 12 * 3600
 # From this major version, a restore point locks the metadata of all nodes (Citus pull request 8352).
 LOCKS_ALL_NODES_SINCE = 14
@@ -92,8 +92,7 @@ def hold_cluster_backup_lock(job: Job) -> Iterator[Finding | None]:
 
 
 def _acquire_backup_lock(coordinator: Session) -> None:
-    query = f"SELECT pg_catalog.pg_try_advisory_lock({BACKUP_LOCK})"
-    if not wait.until(lambda: coordinator.fetch_value(bool, query), BACKUP_LOCK_TIMEOUT_SECONDS, 2):
+    if not wait.until(lambda: client.try_lock(coordinator, BACKUP_LOCK), BACKUP_LOCK_TIMEOUT_SECONDS, 2):
         raise BackupFailed(
             Finding(
                 "BACKUP_CLUSTER_LOCK_TIMEOUT",

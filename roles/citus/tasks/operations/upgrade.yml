@@ -97,6 +97,7 @@
           become_user: postgres
           # Without pipelining, becoming an unprivileged user requires the acl package.
           vars: {ansible_pipelining: true}
+          environment: "{{ __citus_local_session }}"
           register: __citus_versions
           changed_when: false
 
