@@ -25,6 +25,8 @@ releases:
           does not promote them in place of a running primary until they have synchronized. After a power failure, they wait for a member with newer data.
         - A comparison of a server's data files before a run starts or restarts it.
           A repair uses the copy that loses least, and keeps the other files.
+        - One rule for the replica that may take over, and operations that work between
+          the runs of a change of TLS.
         - Live Redis configuration changes, rolling restarts, planned switchover,
           upgrades, online resharding and removal.
         - A switchover that completes although the old primary's disk is full, and
