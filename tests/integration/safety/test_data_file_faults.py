@@ -264,7 +264,6 @@ def test_start_keeps_an_older_snapshot_that_has_more_keys(network):
     assert [path.read_bytes() for path in server.data_directory.glob("cistern-kept-*/dump.rdb")] == [snapshot]
 
 
-@pytest.mark.smoke
 @pytest.mark.parametrize("copy", [shutil.copy, shutil.copy2], ids=["new", "old"])
 def test_imports_a_snapshot_as_documented(network, copy):
     _other, source = create(network, 1, "standalone", name="old")
