@@ -181,7 +181,7 @@ def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
     * The operator has confirmed a change that could lose data.
     * A stopped server has data in a format (RDB or AOF) that `appendonly` in redis.conf does not select.
     """
-    if state.survey.unusable:  # The repair keeps the files.
+    if state.survey.data:  # The repair keeps the files.
         return False
     configured = state.running or state.on_disk or state.wanted
     return (
