@@ -54,7 +54,7 @@ def collect_findings(case: Diagnosis) -> list[DoctorFinding]:
         for each in module.collect_findings(case)
         if (each.code, each.subject) not in reported
     ]
-    found = [uninspected.judge(case, each, shared + own) for each in shared + own]
+    found = [uninspected.evaluate(case, each, shared + own) for each in shared + own]
     return [*map(_describe_controller_error, case.controller_errors), *order_by_cause(case, found)]
 
 

@@ -1,4 +1,4 @@
-"""Cistern's sources beside the host's own. The real apt judges whether the result is usable."""
+"""Cistern's sources beside the host's own. The real apt checks whether the result is usable."""
 
 import subprocess
 from dataclasses import replace

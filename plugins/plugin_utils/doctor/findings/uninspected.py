@@ -11,7 +11,7 @@ from ..verdict import select_best_view
 from .citus_ha import find_standby_hosts
 
 
-def judge(case: Diagnosis, finding: DoctorFinding, findings: Sequence[DoctorFinding]) -> DoctorFinding:
+def evaluate(case: Diagnosis, finding: DoctorFinding, findings: Sequence[DoctorFinding]) -> DoctorFinding:
     """Return `finding`, as a warning if it is about a slow host, and probes show that all its services work."""
     host = finding.subject
     if finding.code != "HOST_NOT_INSPECTED" or not case.evidence[host].has_timed_out:
