@@ -46,6 +46,8 @@ releases:
         - Citus clusters with workers, distributed tables, users and extensions from
           the inventory, and with a choice of locale, PgBouncer, shard rebalancing
           and upgrades.
+        - Protection of Citus from its own application, whose settings, functions and
+          locks do not affect maintenance sessions. Runs remove undeclared privileges.
         - Citus runs that stay out of the application's lock queues, pool and WAL limits
           that fit the server, and alerts for connection limits, full pools, blocked
           queries and replication slots.

@@ -25,6 +25,7 @@ version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
   - cistern.core.postgres_connection.moves
+  - cistern.core.confirm
 options:
   coordinator:
     description: The coordinator and the address at which workers reach it.

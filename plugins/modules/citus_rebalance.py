@@ -22,6 +22,7 @@ version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
   - cistern.core.postgres_connection.moves
+  - cistern.core.confirm
 options:
   nodes:
     description: Node names for messages, with the coordinator first.

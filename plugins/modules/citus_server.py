@@ -47,7 +47,7 @@ options:
         certificate. It is renewed C(days_left) days before expiry, or immediately if C(rotate) is true.
     type: dict
     required: true
-  database: {description: "The application database's C(name), C(roles) and C(locale).", type: dict, required: true}
+  database: {description: "The database's C(name), C(roles), C(locale) and C(memberships).", type: dict, required: true}
   packages:
     description:
       - The APT packages with the extensions and the locale. While one is missing, the inspection accepts a missing

@@ -98,6 +98,10 @@ options:
         type: list
         elements: dict
         default: []
+      memberships:
+        description: The database roles that Cistern manages, each with the roles of which it may be a member.
+        type: dict
+        default: {}
       repository:
         description: The node's backup repository, if backups are enabled.
         type: dict

@@ -19,6 +19,7 @@ import citus_specs
 import doctor_evidence
 import local_role
 import psycopg2
+from ansible_collections.cistern.core.plugins.module_utils.citus.access import POOLER
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres, service
@@ -27,7 +28,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import checks,
 from certificates import Authority
 from doctor_run import DoctorReport
 from incidents import Site
-from local_citus import APPLICATION, DATABASE
+from local_citus import APPLICATION, DATABASE, LOCAL_DDL
 from local_host import ModuleFailed
 from local_postgres import AS_OS_USER, OS_USER
 from waiting import wait_for
@@ -67,6 +68,8 @@ class CitusSite(Site):
 
     def _configure_pooler(self, pgbouncer):
         node = self.coordinator
+        node.sql(f'CREATE ROLE "{POOLER}" LOGIN', options=LOCAL_DDL)
+        node.repair_access()
         tls = Authority.unknown().certificate_for(node.directory / "tls", address=node.address)
         os.chown(tls["sslkey"], OS_USER.pw_uid, -1)
         (node.directory / "hba").write_text("hostssl all all 127.0.0.0/8 scram-sha-256\n")
@@ -79,7 +82,7 @@ class CitusSite(Site):
             "hba_path": str(node.directory / "hba"),
             "settings": pgbouncer.settings,
             "socket_dir": str(node.socket_dir),
-            "auth_user": node.user,
+            "auth_user": POOLER,
             "addresses": node.address,
             "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
         }

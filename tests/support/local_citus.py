@@ -13,6 +13,7 @@ import citus_load
 import citus_packages
 import citus_specs
 import psycopg
+from ansible_collections.cistern.core.plugins.module_utils.citus import access, session
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import read_installed_version
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.check import Request, validate
@@ -23,6 +24,8 @@ from waiting import wait_for
 
 DATABASE, APPLICATION = "chat", "chat_app"
 TIMEOUT_SECONDS = 120
+MEMBERSHIPS = {APPLICATION: [], f"{APPLICATION}_b": [APPLICATION]}
+LOCAL_DDL = session.format_options(session.LOCAL_DDL_SETTINGS)
 TABLES = {
     "countries": {"type": "reference"},
     "users": {"column": "user_id", "shard_count": 4},
@@ -71,7 +74,13 @@ class CitusNode(LocalPostgres):
         }
 
     def sql(self, statement, parameters=None, **options):
+        # The superuser's stored search_path lacks the tests' tables.
+        options["options"] = f"-c search_path=public {options.get('options', '')}"
         return super().sql(statement, parameters, **{"database": DATABASE, **options})
+
+    def repair_access(self, memberships=MEMBERSHIPS):
+        """Apply the role's corrections to the database roles."""
+        self.sql(access.build_repair(access.build_query(memberships, 30000)), options=LOCAL_DDL)
 
     def inventory_entry(self):
         return {"host": self.name, "address": self.address, "port": self.port}
@@ -89,6 +98,7 @@ def create_node_template():
     with create_private_installation() as bin_dir, CitusNode("template", bin_dir) as node:
         node.sql(f"CREATE ROLE {APPLICATION} LOGIN", database="postgres")
         node.sql(f"CREATE DATABASE {DATABASE} OWNER {APPLICATION}", database="postgres")
+        node.repair_access()
         node.sql("CREATE EXTENSION citus")
         for unused in ("template0", "template1"):  # This halves the number of files to copy.
             node.sql(f"ALTER DATABASE {unused} IS_TEMPLATE false", database="postgres")
@@ -153,7 +163,7 @@ class LocalCitus(contextlib.ExitStack):
     @contextlib.contextmanager
     def locked(self, table):
         """Block writes to a table on the coordinator."""
-        with contextlib.closing(self.coordinator.connect(DATABASE)) as connection:
+        with contextlib.closing(self.coordinator.connect(DATABASE, user=APPLICATION)) as connection:
             connection.cursor().execute(f"BEGIN; LOCK TABLE {table} IN SHARE MODE")
             yield
 

@@ -74,7 +74,7 @@ class Node:
         psql = f"/usr/lib/postgresql/{self.vars['postgresql_version']}/bin/psql"
         command = [psql, "-XAtq", "-v", "ON_ERROR_STOP=1", "-p", str(self.vars["citus_port"])]
         command += ["-d", database or self.vars["citus_database"], "-c", statement]
-        done = self.host.run(f"cd /; runuser -u postgres -- {shlex.join(command)}")
+        done = self.host.run(f"cd /; runuser -u postgres -- env PGOPTIONS=--search_path=public {shlex.join(command)}")
         assert done.succeeded, done.stderr
         return done.stdout
 

@@ -13,14 +13,15 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from ..host.findings import Finding, Severity
+from ..host.quoting import escape_unprintable
 from ..host.records import Secret
 from . import client
+from .access import ACCESS_ROLES
 from .scram import password_matches_scram_hash
 from .spec import Connection, Presence, list_preloaded_libraries
 
-ACCESS_ROLES = {"read_only": "cistern-read-only", "read_write": "cistern-read-write"}
 # Citus hides shards in pg_class by default.
-GRANT_SESSION = ("SET search_path = pg_catalog", "SET citus.show_shards_for_app_name_prefixes = '*'")
+SHOW_SHARDS = "SET citus.show_shards_for_app_name_prefixes = '*'"
 # The statements that grant the missing privileges on the existing and future objects of the role `owner`.
 MISSING_GRANTS = """
 WITH application AS (SELECT oid FROM pg_roles WHERE rolname = '{owner}'),
@@ -81,6 +82,61 @@ SELECT to_json(ARRAY(
     SELECT DISTINCT pg_get_userbyid(member)::text FROM pg_auth_members
     WHERE pg_get_userbyid(roleid) IN ('{read_only}', '{read_write}') ORDER BY 1))
 """.format(**ACCESS_ROLES)
+# The functions and operators of ordinary users that the scripts of the extension `name` could call as the superuser.
+# A script resolves names in the schemas of its extension and of those it requires, where an overload can be a better
+# match than a built-in. PostgreSQL marks an extension as trusted if its scripts are safe from that.
+SHADOWING_OBJECTS = r"""
+WITH RECURSIVE versions AS (
+    SELECT v.* FROM pg_available_extensions a JOIN pg_available_extension_versions v
+    ON (v.name, v.version) = (a.name, coalesce(a.installed_version, a.default_version))),
+needed AS (
+    SELECT * FROM versions WHERE name = '{name}'
+    UNION SELECT v.* FROM needed n JOIN versions v ON v.name = ANY (n.requires)),
+schemas AS (
+    SELECT oid FROM pg_namespace WHERE nspname IN (SELECT coalesce(schema, 'public') FROM needed)
+    UNION SELECT extnamespace FROM pg_extension JOIN needed ON name = extname),
+ordinary AS (SELECT oid FROM pg_roles WHERE NOT rolsuper),
+words AS (
+    SELECT regexp_split_to_table(lower(encode(pg_read_binary_file(path || file), 'escape')), '\W+')
+    FROM needed, (SELECT setting || '/extension/' FROM pg_config WHERE name = 'SHAREDIR') share (path),
+        format('%s--%s.sql', name, version) complete, pg_ls_dir(path) file
+    WHERE NOT installed AND starts_with(file, name || '--')
+        AND (file = complete OR pg_stat_file(path || complete, true) IS NULL)
+    UNION SELECT lower(proname) FROM pg_proc WHERE proowner NOT IN (TABLE ordinary))
+SELECT * FROM (
+    SELECT 'operator ' || oid::regoperator FROM pg_operator
+    WHERE oprnamespace IN (TABLE schemas) AND oprowner IN (TABLE ordinary)
+    UNION ALL SELECT 'function ' || oid::regprocedure FROM pg_proc
+    WHERE pronamespace IN (TABLE schemas) AND proowner IN (TABLE ordinary) AND prorettype <> 'trigger'::regtype
+        AND substring(lower(proname) FROM '\w+') IN (TABLE words)) objects (object)
+WHERE EXISTS (SELECT FROM needed WHERE NOT installed AND NOT trusted) ORDER BY 1 LIMIT 10"""
+# The lock stops new definitions. One that is already written appears when its transaction commits, so those must end.
+_CREATE_EXTENSION = """
+DO $do$ DECLARE running text[]; objects text; BEGIN
+FOR attempt IN 1..12 LOOP BEGIN
+    IF EXISTS (SELECT FROM pg_available_extension_versions WHERE name = '{name}'
+        AND (NOT trusted OR requires IS NOT NULL)) THEN
+        SET LOCAL lock_timeout = '5s';
+        LOCK pg_proc, pg_operator, pg_namespace IN SHARE MODE;
+        PERFORM pg_stat_clear_snapshot();
+        running := ARRAY(
+            SELECT backend_xid::text FROM pg_stat_activity
+            WHERE datname = current_database() AND pid <> pg_backend_pid()
+            UNION SELECT transaction::text FROM pg_prepared_xacts WHERE database = current_database());
+        FOR poll IN 0..50 LOOP
+            EXIT WHEN NOT EXISTS (SELECT FROM pg_locks WHERE transactionid::text = ANY (running));
+            IF poll = 50 THEN RAISE lock_not_available; END IF;
+            PERFORM pg_sleep(0.1);
+        END LOOP;
+    END IF;
+    objects := (SELECT string_agg(object, ', ') FROM ({shadowing}) found);
+    IF objects IS NOT NULL THEN RAISE '{refusal}', objects; END IF;
+    -- With CASCADE, PostgreSQL prefers the schema that an extension requires.
+    CREATE EXTENSION IF NOT EXISTS "{name}" SCHEMA public CASCADE;
+    RETURN;
+EXCEPTION WHEN lock_not_available OR deadlock_detected THEN PERFORM pg_sleep(1); END; END LOOP;
+RAISE '[CITUS_LOCK_WAIT] {name} was not created, because a write transaction is still open. Rerun when it has ended.';
+END $do$"""
 
 
 @dataclass(frozen=True)
@@ -129,6 +185,8 @@ class CatalogState:
     # shared_preload_libraries of the running server.
     libraries: list[str] = field(default_factory=list)
     added_extensions: list[str] = field(default_factory=list)
+    # {missing extension: the rows of SHADOWING_OBJECTS}
+    shadowing: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -156,24 +214,42 @@ def build_grant_statements(spec: CatalogSpec) -> list[str]:
         return []
     query = " UNION ALL ".join(f"({each})" for each in queries).format(owner=spec.owner, **ACCESS_ROLES)
     return [
-        *GRANT_SESSION,
+        SHOW_SHARDS,
         f"SELECT count(*) AS missing FROM ({query}) grants",
         f"DO $$ DECLARE command text; BEGIN FOR command IN {query} LOOP EXECUTE command; END LOOP; END $$",
     ]
 
 
+def build_extension_statement(name: str) -> str:
+    """Return the statement that creates an extension, or fails if its script could run the application's code."""
+    refusal = _describe_shadowing(name, "%")
+    return _CREATE_EXTENSION.format(name=name, shadowing=SHADOWING_OBJECTS.format(name=name), refusal=refusal)
+
+
+def _describe_shadowing(name: str, objects: str) -> Finding:
+    problem = f"creating the extension {name} could run these objects of the application as the superuser: {objects}"
+    remedy = "Move them to another schema with ALTER ... SET SCHEMA for this run, or drop them"
+    return Finding("CITUS_EXTENSION_UNSAFE", problem, remedy)
+
+
+def find_unsafe_extensions(state: CatalogState) -> list[Finding]:
+    unsafe = {name: ", ".join(objects) for name, objects in state.shadowing.items() if objects}
+    return [_describe_shadowing(name, escape_unprintable(objects)) for name, objects in unsafe.items()]
+
+
 def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
     """Read the database's roles and extensions, and whether any privileges still have to be granted."""
     grants = build_grant_statements(spec)
-    for statement in GRANT_SESSION:
-        session.execute(statement)
-    extensions = "SELECT name, installed_version IS NOT NULL FROM pg_available_extensions"
+    session.execute(SHOW_SHARDS)
+    extensions = session.fetch_mapping(bool, "SELECT name, installed_version IS NOT NULL FROM pg_available_extensions")
+    missing = [each.name for each in spec.extensions if extensions.get(each.name) is False]
     return CatalogState(
         roles={role.name: role for role in session.fetch_rows(Role, ROLES)},
-        extensions=session.fetch_mapping(bool, extensions),
+        extensions=extensions,
         lacks_grants=bool(grants) and session.fetch_value(int, grants[-2]) > 0,
         libraries=list_preloaded_libraries(session.fetch_value(str, "SHOW shared_preload_libraries")),
         added_extensions=session.fetch_column(str, ADDED_EXTENSIONS),
+        shadowing={name: session.fetch_column(str, SHADOWING_OBJECTS.format(name=name)) for name in missing},
     )
 
 

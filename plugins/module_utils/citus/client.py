@@ -9,7 +9,7 @@ import pwd
 import random
 import secrets
 import time
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent import futures
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar
@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 from ..host import fs, records, wait
 from ..host.errors import Failed, Refused
 from ..host.findings import Finding
+from .session import SETTINGS, STORED_SETTINGS, format_options
 from .spec import SUPERUSER, Connection
 
 try:
@@ -31,31 +32,12 @@ Error: type[Exception] = psycopg2.Error if psycopg2 else RuntimeError
 # This lock keeps concurrent runs from invalidating each other's plans. A killed run holds it until the server finishes
 # its last statement.
 LOCK = "cistern"
-# The options of every session. They take precedence over those that the database's owner or citus_config sets for
-# clients, which could change how a statement is parsed, resolves names, times out, or who runs it.
-SESSION_OPTIONS = (
-    "search_path=pg_catalog",
-    "role=none",
-    "client_encoding=UTF8",
-    "standard_conforming_strings=on",
-    "backslash_quote=safe_encoding",
-    "array_nulls=on",
-    "transform_null_equals=off",
-    "quote_all_identifiers=off",
-    "xmloption=content",
-    "DateStyle=ISO",
-    "IntervalStyle=postgres",
-    r"default_transaction_isolation=read\ committed",
-    "statement_timeout=0",
-    "lock_timeout=0",
-    "idle_session_timeout=0",
-    "idle_in_transaction_session_timeout=0",
-)
 # The session setting that gives a deadline to observations.
 OBSERVE_TIMEOUT = "statement_timeout=2min"
 # The application queues behind a statement that waits for a lock. YieldingSession cancels the statement at the
 # second check, by which time PostgreSQL has cancelled any autovacuum. lock_timeout applies if the run is killed.
 LOCK_CHECK_SECONDS, LOCK_TIMEOUT = 1.2, "lock_timeout=5s"
+_OBSERVER_TIMEOUT = "statement_timeout=10s -c citus.node_connection_timeout=2s"
 # The time between attempts, and the time after which they end: behind the same transactions, and in total.
 LOCK_RETRY_SECONDS, LOCK_STALL_SECONDS, LOCK_TOTAL_SECONDS = 5, 60, 300
 _QUERY_CANCELED, _LOCK_NOT_AVAILABLE = "57014", "55P03"
@@ -178,8 +160,8 @@ def switch_os_user(name: str) -> contextlib.AbstractContextManager[None]:
 def restrict_remote_query(query: str) -> str:
     """Wrap a query for one value, so that Citus runs it on another node with only the built-in functions and operators.
 
-    Citus opens a new superuser session, which has the database owner's search_path, and accepts only one statement.
-    query_to_xml() parses `query` after set_config() has changed the search_path.
+    Citus opens a new superuser session, and accepts only one statement. That session has the database owner's
+    search_path until a run has stored the fixed settings. query_to_xml() parses `query` after set_config().
     """
     restrict = "pg_catalog.set_config('search_path', 'pg_catalog', true)"
     text = f"CASE WHEN {restrict} IS NOT NULL THEN $query${query}$query$ END"
@@ -220,10 +202,9 @@ def query_all_nodes(session: Session, query: str) -> list[Reply]:
     )
 
 
-def _open_session(timeout: str = "", **parameters: Any) -> Session:
-    """Open an autocommit session with SESSION_OPTIONS and these libpq parameters."""
-    settings = (f"-c {each}" for each in (*SESSION_OPTIONS, timeout) if each)
-    options = " ".join([os.environ.get("PGOPTIONS", ""), *settings])
+def _open_session(timeout: str, settings: Mapping[str, str], **parameters: Any) -> Session:
+    """Open an autocommit session with these settings and libpq parameters."""
+    options = " ".join([os.environ.get("PGOPTIONS", ""), format_options(settings), timeout and f"-c {timeout}"])
     connection = psycopg2.connect(
         connect_timeout=10,
         application_name="cistern",
@@ -253,7 +234,7 @@ def connect(where: Connection, timeout: str = "") -> Session:
     try:
         with switch_os_user(where.user):
             return _open_session(
-                timeout, host=where.socket_dir, port=where.port, dbname=where.database, user=where.user
+                timeout, SETTINGS, host=where.socket_dir, port=where.port, dbname=where.database, user=where.user
             )
     except Error as error:
         # libpq reports no SQLSTATE for a failed connection.
@@ -265,9 +246,13 @@ def connect(where: Connection, timeout: str = "") -> Session:
 
 def connect_to_node(local: Session, address: str, port: int | str, database: str, **options: str) -> Session:
     """Connect to another node as Citus does, with this node's certificate. `options` are further libpq parameters."""
+    parameters = {**_read_node_parameters(local), **options}
+    return _open_session("", SETTINGS, host=address, port=port, dbname=database, user=SUPERUSER, **parameters)
+
+
+def _read_node_parameters(local: Session) -> dict[str, str]:
     conninfo = local.fetch_value(str, "SELECT pg_catalog.current_setting('citus.node_conninfo')")
-    settings = {**psycopg2.extensions.parse_dsn(conninfo), **options}
-    return _open_session(host=address, port=port, dbname=database, user=SUPERUSER, **settings)
+    return psycopg2.extensions.parse_dsn(conninfo)
 
 
 @dataclass(frozen=True)
@@ -365,8 +350,21 @@ class YieldingSession(Session):
 
 def connect_yielding(where: Connection, timeout: str = LOCK_TIMEOUT, retries: bool = True) -> Session:
     """Like connect(), for statements that may need a lock on the application's tables."""
-    observer_timeout = "statement_timeout=10s -c citus.node_connection_timeout=2s"
-    return YieldingSession(connect(where, timeout), lambda: connect(where, observer_timeout), retries)
+    return YieldingSession(connect(where, timeout), lambda: connect(where, _OBSERVER_TIMEOUT), retries)
+
+
+def connect_as(role: str, local: Session, where: Connection) -> Session:
+    """Like connect_yielding(), for statements that evaluate the code of `role`. `local` is a superuser's session.
+
+    That code could undo SET ROLE, so this logs in as the role, with the node's certificate.
+    """
+    query = "SELECT name FROM unnest(%s) name WHERE current_setting(name, true) IS NOT NULL"
+    known = {name: STORED_SETTINGS[name] for name in local.fetch_column(str, query, [[*STORED_SETTINGS]])}
+    address = local.fetch_value(str, "SHOW citus.local_hostname")
+    parameters = {**_read_node_parameters(local), "host": address, "port": where.port, "dbname": where.database}
+    with switch_os_user(where.user):
+        session = _open_session(LOCK_TIMEOUT, {**SETTINGS, **known}, user=role, **parameters)
+    return YieldingSession(session, lambda: connect(where, _OBSERVER_TIMEOUT), retries=True)
 
 
 @contextlib.contextmanager

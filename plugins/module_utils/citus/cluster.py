@@ -43,6 +43,24 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 # SQL condition: the pg_class row `c` has a replica identity.
 HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
+# The expressions that PostgreSQL evaluates as the user who creates, fills or only reads a table: the planner simplifies
+# those of indexes and statistics. The *_to_xml functions can query any view.
+_UNTRUSTED_CODE = r"""
+WITH of_tables (logicalrelid, tree) AS (
+    SELECT conrelid, conbin::text FROM pg_constraint
+    UNION ALL SELECT indrelid, concat(indexprs, indpred) FROM pg_index
+    UNION ALL SELECT stxrelid, stxexprs::text FROM pg_statistic_ext
+    UNION ALL SELECT partrelid, partexprs::text FROM pg_partitioned_table
+    UNION ALL SELECT adrelid, adbin::text FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
+    WHERE attgenerated <> ''),
+expressions (owner, tree) AS (
+    SELECT logicalrelid::regclass::text, tree FROM of_tables JOIN pg_dist_partition USING (logicalrelid)
+    UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint WHERE contypid <> 0)
+SELECT DISTINCT e.owner || ' calls ' || p.oid::regprocedure
+FROM expressions e, regexp_matches(tree, ':(?:op)?funcid (\d+)', 'g') called
+JOIN pg_proc p ON p.oid = called[1]::oid JOIN pg_roles r ON r.oid = p.proowner
+WHERE NOT (r.rolsuper AND (provolatile = 'i' OR provolatile = 's' AND p.oid < 16384 AND proname !~ '_to_xml'))
+ORDER BY 1"""
 
 
 def read_local_node(session: Session) -> LocalNode:
@@ -85,6 +103,7 @@ def read_cluster_state(session: Session, others: Iterable[str] = ()) -> ClusterS
         job=find_rebalance_job(session),
         shards=count_shards(session, topology.nodes),
         tables_without_replica_identity=find_tables_without_replica_identity(session),
+        untrusted_code=session.fetch_column(str, _UNTRUSTED_CODE),
         local_hostname=local_hostname,
         local_probe=probe_nodes(session, [own_endpoint])[own_endpoint],
     )

@@ -14,7 +14,8 @@ from ..host import wait
 from ..host.errors import Failed
 from ..host.findings import Finding, strip_code
 from ..host.formatting import format_pg_size
-from ..host.safety import HARMLESS, Step
+from ..host.quoting import escape_unprintable
+from ..host.safety import HARMLESS, Risk, Step
 from . import client, cluster
 from .client import Session
 from .spec import MoveOptions, TransferMode, split_endpoint, strip_public_schema
@@ -75,6 +76,29 @@ def find_blockers(state: ClusterState, mode: TransferMode, hosts: Mapping[str, s
             f"{each} (ALTER TABLE {tables[0]} REPLICA IDENTITY FULL). "
             "If you call the module directly, you can instead set shard_transfer_mode to `block_writes`",
         )
+
+
+def find_code_risks(state: ClusterState, database: str) -> list[Risk]:
+    """Return the risk of copying shards or table definitions to another node, which Citus does as the superuser."""
+    if not state.untrusted_code:
+        return []
+    found = escape_unprintable("; ".join(state.untrusted_code))
+    loss = f"Citus would run functions that the application has chosen as the superuser: {found}."
+    alternative = "Review these functions and the ones that they call, or drop the definitions that use them."
+    return [Risk("CITUS_UNTRUSTED_CODE", loss, alternative, database)]
+
+
+def replicate_reference_tables(session: Session) -> None:
+    """Copy the reference tables to new nodes now.
+
+    Otherwise the application could add a constraint later, and then make Citus copy the table as the superuser.
+    """
+    lacks_identity = session.fetch_value(
+        bool,
+        "SELECT EXISTS (SELECT FROM pg_dist_partition JOIN pg_class c ON c.oid = logicalrelid"
+        f" WHERE repmodel = 't' AND NOT {cluster.HAS_REPLICA_IDENTITY})",
+    )
+    session.execute("SELECT pg_catalog.replicate_reference_tables(%s)", ["block_writes" if lacks_identity else "auto"])
 
 
 def start_rebalance(session: Session, mode: TransferMode, strategy: str = "", drain_only: bool = False) -> None:

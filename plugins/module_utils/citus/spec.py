@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Literal
 
 from ..host.records import FilePath
@@ -40,6 +40,7 @@ class MoveOptions(Connection, _Deadline):
     shard_transfer_mode: TransferMode = "auto"
     # Seconds after which the module returns to report progress.
     poll: int = 5
+    confirm: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

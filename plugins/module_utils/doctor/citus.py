@@ -12,7 +12,7 @@ from ..backup.citus.listing import list_restore_points
 from ..backup.errors import BackupFailed
 from ..backup.pgbackrest import PgBackRest, Stanza
 from ..backup.probe import build_launcher
-from ..citus import data_directory, membership
+from ..citus import access, data_directory, membership, session
 from ..citus.catalog import CREATED_USERS
 from ..citus.cluster import find_health_problems
 from ..citus.data_directory import DataDirectory
@@ -70,6 +70,8 @@ class CitusState(service.ServiceState):
     health: list[Finding] | None = None
     # The existing users that were created for citus_users.
     users: list[str] = field(default_factory=list)
+    # The descriptions of the changes that would remove undeclared attributes and memberships.
+    excess: list[str] = field(default_factory=list)
     # None without backups, and unless the server is a running primary.
     backup: BackupState | None = None
     # None if the query fails, and `error` is then the reason.
@@ -114,6 +116,8 @@ def collect_node_state(
     # After a failed query, another would only add its timeout.
     users = run_json_query(server, CREATED_USERS) if metadata else None
     is_primary = metadata and (not member or member.role == "primary")
+    excess_query = f"SELECT json_agg(description) FROM ({access.build_excess_query(server.memberships)}) found"
+    excess = run_json_query(server, excess_query) if is_primary else None
     current, error = _sample_activity(server)
     is_coordinator = is_primary and metadata and metadata.group == 0
     sequences = run_json_query(server, activity.SEQUENCES_QUERY) if is_coordinator else None
@@ -131,6 +135,7 @@ def collect_node_state(
         member=member,
         health=problems,
         users=[*map(str, users)] if isinstance(users, list) else [],
+        excess=[*map(str, excess)] if isinstance(excess, list) else [],
         backup=read_backups(server.repository) if server.repository and is_primary else None,
         activity=current,
         error=error,
@@ -210,7 +215,7 @@ def _run_psql(server: CitusServer, statement: str) -> tuple[object, str]:
     user would affect all its threads. The sandbox keeps the server from attaching to it.
     """
     psql = ["psql", "-XAtqw", f"--port={server.port}", f"--dbname={server.database}", f"--command={statement}"]
-    options = f"PGOPTIONS=-c search_path=pg_catalog -c jit=off -c {TIMEOUTS}"
+    options = f"PGOPTIONS={session.format_options(session.SETTINGS)} -c {TIMEOUTS}"
     command = ["env", options, "PGCONNECT_TIMEOUT=3", *psql]
     try:
         output = sandbox.run(command, "postgres", limits=sandbox.Limits(logs.SECONDS, libraries=None))

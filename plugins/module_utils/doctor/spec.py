@@ -104,6 +104,8 @@ class CitusServer(Service):
     # Empty unless this node checks the whole cluster.
     nodes: list[Annotated[Node, OPAQUE]] = field(default_factory=list)
     repository: Repository | None = None
+    # {role that Cistern manages: the roles of which it may be a member}
+    memberships: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

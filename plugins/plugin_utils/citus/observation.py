@@ -63,7 +63,7 @@ class Requirements:
     # The path of the PostgreSQL cluster's start.conf.
     start_file: str
     packages: Packages
-    # The PostgreSQL roles that own the database, and that the monitoring services use.
+    # The PostgreSQL roles that own the database, and that the exporter and PgBouncer use.
     owner: str
     observers: list[str]
     # The name prefix of the backup units and the PgBouncer unit, if they must not be installed.
@@ -134,10 +134,10 @@ def _has_node_drift(node: NodeDrift, facts: Facts, required: Requirements) -> bo
 
 
 def has_database_drift(database: DatabaseState, owner: str, observers: Iterable[str]) -> bool:
-    """Whether the database, its owner, its settings, its extension or a monitoring role needs a change."""
+    """Whether the database, its owner, its extension or a role's privileges or settings need a change."""
     has_role = bool(database.role and database.role.is_converged)
     is_configured = database.exists and database.owner == owner and has_role and database.has_citus
-    return not is_configured or database.shares_search_path or any(name not in database.observers for name in observers)
+    return not is_configured or bool(database.corrections) or any(name not in database.observers for name in observers)
 
 
 def has_unit_installed(facts: Facts, unit: str) -> bool:

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from ...module_utils.citus import spec as module_spec
+from ...module_utils.citus.access import ACCESS_ROLES, EXPORTER, POOLER
 from ...module_utils.citus.password.spec import derive_role_names
 from ...module_utils.citus.patroni import spec as patroni_spec
 from ...module_utils.citus.server import spec as server_spec
@@ -216,6 +217,17 @@ class Node(Member):
     @property
     def present_users(self) -> list[User]:
         return [user for user in self.users if user.state == "present"]
+
+    @property
+    def memberships(self) -> dict[str, list[str]]:
+        """{database role that Cistern manages: the roles of which it may be a member}"""
+        owner, second = self.roles
+        return {
+            **{name: [] for name in (owner, POOLER, *ACCESS_ROLES.values())},
+            **{user.name: [ACCESS_ROLES[user.access]] for user in self.present_users},
+            second: [owner],
+            EXPORTER: ["pg_monitor"],
+        }
 
     @property
     def admitted_networks(self) -> list[str]:

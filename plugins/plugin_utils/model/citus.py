@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ...module_utils.citus import session
 from ...module_utils.host.findings import format_all
 from ..common.hostvars import HostVariables
 from . import citus_catalog, citus_certificates, citus_observation, citus_package, citus_pgbouncer
@@ -32,6 +33,8 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "password_hashes": lambda variables: citus_catalog.hash_passwords(ClusterModel(variables)),
     "certificates": lambda variables: citus_certificates.plan_certificates(ClusterModel(variables)),
     "server": lambda variables: ServerModel(variables).build_server_spec(),
+    "access_repair": lambda variables: ServerModel(variables).build_access_repair(),
+    "local_session": lambda _variables: {"PGOPTIONS": session.format_options(session.LOCAL_DDL_SETTINGS)},
     "pgbouncer": lambda variables: citus_pgbouncer.build_units_spec(ClusterModel(variables)),
     "backup_units": lambda variables: ServerModel(variables).backup.build_units_spec(),
     "backup_error": lambda variables: str(ServerModel(variables).backup.check_prerequisites() or ""),

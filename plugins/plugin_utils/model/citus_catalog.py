@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from ...module_utils.citus import catalog
+from ...module_utils.citus import access, catalog
 from ...module_utils.citus.catalog import CatalogChanges, CatalogSpec
 from ...module_utils.citus.inspection.spec import CatalogDrift
 from ...module_utils.citus.scram import compute_scram_hash
@@ -22,6 +22,8 @@ class CatalogTasks:
     groups: dict[str, str]
     needs_grants: bool
     grant_statements: list[str]
+    # {missing extension: the statement that creates it}
+    extension_statements: dict[str, str]
 
 
 def build_catalog_spec(model: ClusterModel) -> CatalogSpec | None:
@@ -52,10 +54,11 @@ def plan_changes(model: ClusterModel) -> CatalogTasks:
     return CatalogTasks(
         changes=changes,
         steps=catalog.describe_changes(changes),
-        groups={user.name: catalog.ACCESS_ROLES[user.access] for user in model.node.users},
+        groups={user.name: access.ACCESS_ROLES[user.access] for user in model.node.users},
         # Regardless of the inspection, because a run can create tables and views on a worker.
         needs_grants=is_writable and bool(grant_statements),
         grant_statements=grant_statements,
+        extension_statements={name: catalog.build_extension_statement(name) for name in changes.extensions},
     )
 
 

@@ -287,6 +287,7 @@ class ClusterModel(Model):
             nodes=workers,
             rebalance=self.node.auto_rebalance and not self._is_waiting_for_standbys(),
             timeout=self.node.shard_move_timeout,
+            confirm=self.confirmations,
         )
 
     def _is_waiting_for_standbys(self) -> bool:

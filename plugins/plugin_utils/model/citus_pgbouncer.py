@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from ...module_utils.citus.access import POOLER
 from ...module_utils.host.certificate import Pair
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ...module_utils.units.validate import ROOT
@@ -32,7 +33,7 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
         "script_path": script,
         "bin_dir": node.bin_dir,
         "socket_dir": spec.SOCKET_DIR,
-        "auth_user": "postgres",
+        "auth_user": POOLER,
         "addresses": ",".join(node.bind),
         "networks_by_role": pgbouncer_access.list_networks_by_role(node),
         "tls": Pair(spec.CERTIFICATE_FILE, spec.KEY_FILE),

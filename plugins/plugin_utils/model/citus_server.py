@@ -8,8 +8,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
+from ...module_utils.citus import access
 from ...module_utils.citus.patroni.spec import PROXY_COMMENT, PatroniSettings, PatroniSpec
-from ...module_utils.citus.server.settings import compute_patroni_parameters
+from ...module_utils.citus.server.settings import build_access_query, compute_patroni_parameters
 from ...module_utils.citus.server.spec import Database, ServerSpec
 from ...module_utils.host.certificate import Certificate
 from ...module_utils.host.endpoint import Endpoint
@@ -35,7 +36,6 @@ class Provisioning:
     # Whether Patroni already ran all nodes without a problem at the latest inspection, and no node is leaving.
     is_settled: bool
     needs_database: bool
-    needs_search_path: bool
     needs_backup_units: bool
     needs_pgbouncer: bool
     needs_stop: bool
@@ -45,6 +45,8 @@ class Provisioning:
     # The application's login role that is in use.
     role: str
     observers: list[str]
+    # The descriptions of the pending changes to roles, as far as the inspection could find them.
+    corrections: list[str]
     start_file: FileTemplate
 
 
@@ -78,8 +80,9 @@ class ServerModel(ClusterModel):
 
     @property
     def observers(self) -> list[str]:
-        """The database roles of local services that read statistics. They use peer authentication."""
-        return ["cistern-exporter"] if self.is_monitored else []
+        """The database roles of local services that read statistics or logins. They use peer authentication."""
+        wanted = {access.EXPORTER: self.is_monitored, access.POOLER: self.node.pgbouncer is not None}
+        return [name for name, is_wanted in wanted.items() if is_wanted]
 
     @property
     def mapped_roles(self) -> list[str]:
@@ -238,11 +241,14 @@ class ServerModel(ClusterModel):
             repository_dir=self.backup.repository_dir,
             writable_paths=self.writable_paths,
             tls=self.tls,
-            database=Database(node.database, node.roles, node.locale),
+            database=Database(node.database, node.roles, node.locale, node.memberships),
             packages=node.database_packages,
             password=node.password,
             patroni=self._describe_patroni(node.patroni) if node.patroni else None,
         )
+
+    def build_access_repair(self) -> str:
+        return access.build_repair(build_access_query(self.build_server_spec()))
 
     def plan_provisioning(self) -> Provisioning:
         report, facts, is_present, roles = self.report, self.facts, self.is_present, self.list_rotation_states()
@@ -257,7 +263,6 @@ class ServerModel(ClusterModel):
             is_settled=all(node.is_present and self._is_under_patroni(node) for node in self.nodes)
             and not any(each.health or each.differs for each in self.reports.values()),
             needs_database=is_present and self.is_primary and has_database_drift,
-            needs_search_path=not report.database.exists or report.database.shares_search_path,
             needs_backup_units=self.is_backed_up
             or observation.has_backup_services_installed(facts, self.node.backup_unit),
             needs_pgbouncer=citus_pgbouncer.needs_tasks(self),
@@ -266,6 +271,7 @@ class ServerModel(ClusterModel):
             restarts=[*pending, *self._list_standbys_with_lowered_limits()] if self.node.may_restart else [],
             role=roles[0].active if roles else self.node.user,
             observers=self.observers,
+            corrections=report.database.corrections,
             start_file=self.start_file,
         )
 

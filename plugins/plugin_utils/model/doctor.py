@@ -240,6 +240,7 @@ class Doctor(Client):
             packages=node.server_packages,
             patroni=patroni,
             nodes=self._list_nodes_to_check(node),
+            memberships=node.memberships,
             repository=Repository(node.pgbackrest_config_file, node.format_stanza_name(node)) if node.backup else None,
         )
 

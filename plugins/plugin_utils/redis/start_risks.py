@@ -67,8 +67,7 @@ def _compare_stopped_instances(name: str, stopped: Mapping[str, StoppedInstance]
                 "REDIS_STOPPED_REPLICA_NEWER",
                 f"The files on {host} contain {data[host]}, including writes that are missing on {primary}, the "
                 f"stopped primary of {name} ({data[primary]}).",
-                f"To recover them from {host}, run {start} and rerun. "
-                f"Confirming {host} instead discards those writes.",
+                f"To recover them from {host}, run {start} and rerun. Confirming {host} instead discards those writes.",
                 host,
             )
 

@@ -49,13 +49,12 @@
     loop_var: __citus_name
 
 - name: Create the extensions
-  community.postgresql.postgresql_ext:
-    name: "{{ __citus_name }}"
-    cascade: true
-    schema: public  # With cascade, PostgreSQL prefers the schema that an extension requires.
+  community.postgresql.postgresql_query:
+    query: "{{ __citus_catalog.extension_statements[__citus_name] }}"
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
+  changed_when: true
   loop: "{{ __citus_catalog.changes.extensions }}"
   loop_control:
     loop_var: __citus_name

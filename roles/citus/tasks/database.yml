@@ -13,11 +13,11 @@
 
 - name: Report the changes in check mode
   ansible.builtin.debug:
-    msg: "create the database {{ citus_database }}, the citus extension and the monitoring roles if missing"
+    msg: "{{ __citus_changes.corrections or 'create the database ' ~ citus_database ~ ', the citus extension and the service roles if missing' }}"
   changed_when: true
   when: __citus_changes.needs_database and ansible_check_mode
 
-- name: Create the missing database, extension and monitoring roles
+- name: Create the missing database, extension and service roles
   ansible.builtin.include_tasks:
     file: database_contents.yml
     apply:

@@ -1,5 +1,5 @@
 ---
-- name: Create the monitoring roles
+- name: Create the roles of the exporter and PgBouncer
   community.postgresql.postgresql_user:
     name: "{{ __citus_observer }}"
     role_attr_flags: LOGIN,NOSUPERUSER,NOCREATEDB,NOCREATEROLE
@@ -9,13 +9,13 @@
   loop_control:
     loop_var: __citus_observer
 
-- name: Grant pg_monitor to the monitoring roles
+- name: Grant pg_monitor to the exporter
   community.postgresql.postgresql_membership:
     groups: [pg_monitor]
-    target_roles: "{{ __citus_changes.observers }}"
+    target_roles: [cistern-exporter]
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
-  when: __citus_changes.observers != []
+  when: "'cistern-exporter' in __citus_changes.observers"
 
 - name: Create the database
   community.postgresql.postgresql_db:
@@ -28,16 +28,14 @@
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
 
-# Background workers such as pg_cron's run as the superuser. The database's owner could otherwise put its own schema before
-# pg_catalog, and replace the operators in their queries.
-- name: Keep the default search_path for the superuser
+# The settings apply to the sessions that Citus, Patroni, pgBackRest, pg_cron, PgBouncer and the exporter open.
+- name: Store the settings of maintenance sessions, and remove undeclared attributes and memberships
   community.postgresql.postgresql_query:
-    query: ALTER ROLE postgres IN DATABASE "{{ citus_database }}" SET search_path = "$user", public
-    login_db: postgres
+    query: "{{ lookup('cistern.core.spec', 'citus.access_repair') }}"
+    login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
   changed_when: true
-  when: __citus_changes.needs_search_path
 
 - name: Create the Citus extension
   community.postgresql.postgresql_ext:

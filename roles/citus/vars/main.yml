@@ -23,11 +23,4 @@ __citus_restore: "{{ lookup('cistern.core.spec', 'citus.restore') }}"
 __citus_restore_status: "{{ lookup('cistern.core.spec', 'citus.restore_status') }}"
 __citus_rotation_error: "{{ lookup('cistern.core.spec', 'citus.rotation_error') }}"
 __citus_rotation_plan: "{{ lookup('cistern.core.spec', 'citus.rotation') }}"
-
-# Keeps DDL on the local node, and password hashes out of the server log regardless of citus_config. The database's owner
-# could mask built-in names through any other search_path.
-__citus_local_session:
-  PGOPTIONS: >-
-    -c citus.enable_ddl_propagation=off -c search_path=pg_catalog
-    -c log_statement=none -c log_min_duration_statement=-1 -c log_min_error_statement=panic
-    -c log_min_duration_sample=-1 -c log_transaction_sample_rate=0
+__citus_local_session: "{{ lookup('cistern.core.spec', 'citus.local_session') }}"

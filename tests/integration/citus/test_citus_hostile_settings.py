@@ -59,15 +59,6 @@ def test_session_ignores_the_settings_of_the_database(node):
         assert session.fetch_value(str, "SHOW transaction_isolation") == "read committed"
 
 
-@pytest.mark.parametrize("attribute", ["SUPERUSER", "CREATEDB", "CREATEROLE", "REPLICATION", "BYPASSRLS"])
-def test_run_removes_an_attribute_that_the_inventory_does_not_declare(node, attribute):
-    query = "SELECT rolsuper, rolcreatedb, rolcreaterole, rolreplication, rolbypassrls FROM pg_roles WHERE rolname = %s"
-    node.sql(f"ALTER ROLE {APPLICATION} {attribute}")
-    with connect(node) as session:
-        set_password(session, [APPLICATION, SECOND], "", "password of the application")
-    assert node.sql(query, [APPLICATION]) == [(False,) * 5]
-
-
 def test_only_the_superuser_can_hold_a_lock(node):
     with psycopg.connect(**node.application_options()) as application:
         application.execute("SELECT pg_advisory_lock(hashtext('cistern')), pg_advisory_lock(hashtext('cistern'), 1)")

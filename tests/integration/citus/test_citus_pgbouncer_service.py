@@ -12,6 +12,7 @@ import citus_specs
 import local_role
 import psycopg2
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus import access
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import pgbouncer_config
 from certificates import Authority
 from local_postgres import AS_OS_USER, OS_USER
@@ -55,7 +56,7 @@ class Pooler:
             "settings": pgbouncer_config.resolve_settings(config or {}, self.mode, capacity=5),
             "bin_dir": str(self.server.bin_dir),
             "socket_dir": str(directory),
-            "auth_user": self.server.user,
+            "auth_user": access.POOLER,
             "addresses": self.server.address,
             "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
         }
@@ -92,6 +93,8 @@ def poolers(request):
         servers[0].sql("CREATE ROLE app LOGIN PASSWORD 'one'; CREATE ROLE other LOGIN PASSWORD 'one'")
         servers[0].sql("CREATE ROLE app_b LOGIN IN ROLE app; ALTER ROLE app_b SET role = app")
         servers[0].sql("CREATE DATABASE chat OWNER app")
+        servers[0].sql(f'CREATE ROLE "{access.POOLER}" LOGIN; REVOKE CONNECT ON DATABASE chat FROM PUBLIC')
+        servers[0].sql(access.build_repair(access.build_query({}, 2000)), database="chat")
         found = [Pooler(server, request.param) for server in servers]
         for pooler in found:
             hba = pooler.server.data_dir / "pg_hba.conf"

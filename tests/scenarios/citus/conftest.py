@@ -4,6 +4,7 @@ import chat_tables
 import citus_backups
 import citus_load
 import faults
+import hostile_application
 import nodes
 import pytest
 import states
@@ -20,6 +21,14 @@ def converge_after_failure(request, playbook, cluster):
             node.execute("DROP ROLE IF EXISTS chat_app_b", "postgres")
         has_spare = len(states.should_have_shards(cluster["coordinator"])) > 1
         playbook.run(options=states.JOINED if has_spare else ())
+
+
+@pytest.fixture(scope="module", autouse=True)
+def hostile(cluster):
+    """Every test runs against the hostile application. A restore or a rebuild may have removed it."""
+    hostile_application.install_on_hosts(cluster.values())
+    yield
+    hostile_application.assert_none_fired(cluster.values())
 
 
 @pytest.fixture(scope="session")

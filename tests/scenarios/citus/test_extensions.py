@@ -1,6 +1,7 @@
 """Packaged extensions that need preloading, added to a running cluster. The tests run in order."""
 
 import citus_cron
+import hostile_application
 import psycopg
 import pytest
 import states
@@ -9,21 +10,6 @@ from waiting import wait_for
 
 PACKAGES = {"pg_cron": "cron", "pgaudit": "pgaudit", "pg_partman": "partman"}
 LIBRARIES = ["citus", "pg_cron", "pgaudit", "pg_partman_bgw", "pg_stat_statements"]
-# The operator matches pg_cron's `runid = $1`. It records each role that evaluates it.
-MASK_OPERATOR = """
-SET citus.enable_ddl_propagation = off;
-CREATE SCHEMA mask;
-CREATE TABLE mask.callers (name text);
-CREATE FUNCTION mask.equal(bigint, bigint) RETURNS bool LANGUAGE sql
-    AS 'INSERT INTO mask.callers VALUES (current_user) RETURNING $1 OPERATOR(pg_catalog.=) $2';
-CREATE OPERATOR mask.= (FUNCTION = mask.equal, LEFTARG = bigint, RIGHTARG = bigint);
-ALTER DATABASE chat SET search_path = public, mask, pg_catalog;
-"""
-UNMASK_OPERATOR = """
-SET citus.enable_ddl_propagation = off;
-ALTER DATABASE chat RESET search_path;
-DROP SCHEMA IF EXISTS mask CASCADE;
-"""
 
 
 def declare(libraries=LIBRARIES, packages=PACKAGES):
@@ -37,7 +23,6 @@ def declare(libraries=LIBRARIES, packages=PACKAGES):
 @pytest.fixture(scope="module", autouse=True)
 def remove_extensions(playbook, cluster, coordinator):
     yield
-    coordinator.execute(UNMASK_OPERATOR)
     coordinator.execute("DROP TABLE IF EXISTS ticks, readings, template_public_readings")
     for node in cluster.values():
         names = ", ".join([*PACKAGES, "pg_stat_statements"])
@@ -45,10 +30,16 @@ def remove_extensions(playbook, cluster, coordinator):
     playbook.run()
 
 
+def test_extension_is_refused_until_the_overloads_have_left_its_schema(playbook, cluster):
+    run = playbook.run({"citus_extensions": [{"name": "pg_buffercache"}]}, fails=True)
+    assert Message("CITUS_EXTENSION_UNSAFE", "pg_total_relation_size") in run.messages
+    for node in cluster.values():
+        with node.connect() as connection:
+            connection.execute(hostile_application.MOVE_OUT_OF_PUBLIC)
+
+
 def test_one_run_installs_preloads_and_creates_the_extensions(playbook, cluster, coordinator):
     before = states.start_times(cluster.values())
-    with coordinator.connect() as connection:
-        connection.execute(MASK_OPERATOR)
     assert not any(node.host.package("postgresql-15-cron").is_installed for node in cluster.values())
     run = states.check_and_run(playbook, declare())
     assert Message("UNIT_RESTART", "pg_cron") in run.steps(coordinator.name)
@@ -65,10 +56,8 @@ def test_job_of_the_application_writes_to_a_distributed_table_without_gaining_pr
         insert = "INSERT INTO ticks SELECT n, current_user FROM generate_series(1, 20) n"
         assert citus_cron.run_job(coordinator, insert) == ("succeeded", "INSERT 0 20")
         assert connection.execute("SELECT DISTINCT writer FROM ticks").fetchall() == [("chat_app",)]
-        assert connection.execute("SELECT name FROM mask.callers WHERE name <> 'chat_app'").fetchall() == []
         with pytest.raises(psycopg.errors.InsufficientPrivilege):
             connection.execute("UPDATE cron.job SET username = 'postgres'")
-    coordinator.execute(UNMASK_OPERATOR)
     user = coordinator.vars["citus_users"][0]
     with (
         coordinator.connect(user=user["name"], password=user["password"]) as connection,

@@ -1,6 +1,7 @@
 """Fixtures of the citus_ha scenario. Each test accepts any member as a primary, and restores the inventory's state."""
 
 import citus_groups
+import hostile_application
 import pytest
 
 
@@ -13,6 +14,14 @@ def cluster():
 def joined():
     """The cluster with the spare hosts as a second worker group."""
     return citus_groups.Cluster(has_spare_workers=True)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def hostile(cluster):
+    """Every test runs against the hostile application."""
+    hostile_application.install_on_hosts(cluster.wait_until_redundant().values())
+    yield
+    hostile_application.assert_none_fired(cluster.nodes.values())
 
 
 @pytest.fixture(autouse=True)

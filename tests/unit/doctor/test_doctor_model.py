@@ -55,6 +55,11 @@ def test_citus_paths_follow_the_version_and_cluster_name():
         certificates=["/etc/ssl/cistern-citus/node.crt", "/etc/ssl/cistern-citus/ca.crt"],
         packages=["postgresql-17", "postgresql-17-citus-13.4"],
         nodes=[Node("a", "192.0.2.1", 5433)],
+        memberships={
+            **{name: [] for name in ("chat_app", "cistern-pgbouncer", "cistern-read-only", "cistern-read-write")},
+            "chat_app_b": ["chat_app"],
+            "cistern-exporter": ["pg_monitor"],
+        },
     )
 
 

@@ -187,7 +187,7 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
             [*catalog.find_undeclared_users(spec, state), *catalog.find_undeclared_extensions(spec, state)]
         ),
         changes=changes,
-        errors=catalog.find_unavailable_extensions(spec, state),
+        errors=[*catalog.find_unavailable_extensions(spec, state), *catalog.find_unsafe_extensions(state)],
         libraries=state.libraries,
     )
 

@@ -47,7 +47,7 @@ def _plan_new_cluster(spec: NodesSpec, problem: str) -> NodesResult:
 def plan_safe_changes(spec: NodesSpec, state: ClusterState, check_mode: bool) -> list[NodesStep]:
     """Return the planned steps. Raises Refused, or LosesData if any node has lost its data."""
     steps = plan.plan_node_changes(spec, state, check_mode)
-    refuse_unconfirmed_risks(steps, spec, state)
+    refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     return steps
 
 

@@ -38,6 +38,11 @@ class _NodeChange(_MetadataChange):
     endpoint: str
 
 
+class _CopiesTables(_MetadataChange):
+    def find_risks(self, spec: NodesSpec, state: ClusterState) -> Iterable[Risk]:
+        return [*super().find_risks(spec, state), *shard_moves.find_code_risks(state, spec.database)]
+
+
 @dataclass(frozen=True)
 class SetCoordinatorAddress(_MetadataChange):
     code = "CITUS_COORDINATOR_SET_ADDRESS"
@@ -66,7 +71,7 @@ class WaitForMetadata(NodesStep):
 
 
 @dataclass(frozen=True)
-class AddNode(_NodeChange):
+class AddNode(_CopiesTables, _NodeChange):
     code = "CITUS_NODE_ADD"
     group: int | None
 
@@ -77,9 +82,10 @@ class AddNode(_NodeChange):
         # With -1, Citus assigns the next group number.
         arguments = [*split_endpoint(self.endpoint), self.group or -1]
         target.session.execute("SELECT pg_catalog.citus_add_node(%s, %s, %s)", arguments)
+        shard_moves.replicate_reference_tables(target.session)
 
 
-class ActivateNode(_NodeChange):
+class ActivateNode(_CopiesTables, _NodeChange):
     code = "CITUS_NODE_ACTIVATE"
 
     def describe(self) -> str:
@@ -87,6 +93,7 @@ class ActivateNode(_NodeChange):
 
     def apply(self, target: Coordinator) -> None:
         target.session.execute("SELECT pg_catalog.citus_activate_node(%s, %s)", split_endpoint(self.endpoint))
+        shard_moves.replicate_reference_tables(target.session)
 
 
 class AllowShards(_NodeChange):
@@ -109,7 +116,7 @@ class DisallowShards(_NodeChange):
         shard_moves.set_should_have_shards(target.session, self.endpoint, False)
 
 
-class Rebalance(_MetadataChange):
+class Rebalance(_CopiesTables):
     """Starts a job that also drains every node that must not have shards."""
 
     code, hazard = "CITUS_REBALANCE_START", Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES)
@@ -122,7 +129,7 @@ class Rebalance(_MetadataChange):
 
 
 @dataclass(frozen=True)
-class Drain(_MetadataChange):
+class Drain(_CopiesTables):
     code, hazard = "CITUS_NODE_DRAIN", Hazard(Effect.DESTROYS_DATA | Effect.BLOCKS_WRITES)
     hosts: list[str]
     bytes: int

@@ -15,8 +15,6 @@ class Role:
     # Whether the role has a password, and whether it is the requested one.
     has_password: bool
     password_matches: bool
-    # Whether it has an attribute such as SUPERUSER or CREATEROLE.
-    is_privileged: bool = False
 
 
 @dataclass(frozen=True)
@@ -24,22 +22,16 @@ class _RoleRow:
     rolname: str
     rolcanlogin: bool
     rolpassword: str | None
-    is_privileged: bool
 
 
 def read_roles(session: Session, names: Sequence[str], password: str) -> dict[str, Role]:
     """Return those of the roles that exist, by name."""
-    query = (
-        "SELECT rolname, rolcanlogin, rolpassword, rolname <> session_user"
-        " AND (rolsuper OR rolcreatedb OR rolcreaterole OR rolreplication OR rolbypassrls) AS is_privileged"
-        " FROM pg_catalog.pg_authid WHERE rolname = ANY (%s)"
-    )
+    query = "SELECT rolname, rolcanlogin, rolpassword FROM pg_catalog.pg_authid WHERE rolname = ANY (%s)"
     return {
         row.rolname: Role(
             can_login=row.rolcanlogin,
             has_password=row.rolpassword is not None,
             password_matches=password_matches_scram_hash(password, row.rolpassword),
-            is_privileged=row.is_privileged,
         )
         for row in session.fetch_rows(_RoleRow, query, [list(names)])
     }

@@ -6,7 +6,7 @@ from collections.abc import Mapping, Sequence
 
 from .observe import Role
 from .spec import Rotation
-from .steps import AllowLogin, CreateRole, RemoveAttributes, RemovePassword, RoleStep, SetPassword
+from .steps import AllowLogin, CreateRole, RemovePassword, RoleStep, SetPassword
 
 
 def plan_password_changes(names: Sequence[str], roles: Mapping[str, Role], role: str, alone: bool) -> list[RoleStep]:
@@ -19,7 +19,6 @@ def plan_password_changes(names: Sequence[str], roles: Mapping[str, Role], role:
         for name in dict.fromkeys([names[0], role])
         if name not in roles or not roles[name].can_login
     ]
-    steps += [RemoveAttributes(name) for name in names if name in roles and roles[name].is_privileged]
     if role not in roles or not roles[role].password_matches:
         steps.append(SetPassword(role))
     others = [name for name in names if name != role and name in roles and roles[name].has_password]

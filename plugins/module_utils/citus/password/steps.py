@@ -47,17 +47,6 @@ class AllowLogin(RoleStep):
         target.session.execute(f"ALTER ROLE {target.session.quote_identifier(self.role)} LOGIN")
 
 
-class RemoveAttributes(RoleStep):
-    code, hazard = "CITUS_ROLE_REMOVE_ATTRIBUTES", HARMLESS
-
-    def describe(self) -> str:
-        return f"remove the attributes SUPERUSER, CREATEDB, CREATEROLE, REPLICATION and BYPASSRLS from {self.role}"
-
-    def apply(self, target: Login) -> None:
-        role = target.session.quote_identifier(self.role)
-        target.session.execute(f"ALTER ROLE {role} NOSUPERUSER NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS")
-
-
 class SetPassword(RoleStep):
     code, hazard = "CITUS_PASSWORD_SET", CHANGES_PASSWORD
 

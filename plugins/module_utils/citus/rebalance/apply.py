@@ -30,7 +30,7 @@ def run_rebalance(
     for _round in range(shard_moves.ROUNDS):
         state = observe_shards(session, spec)
         steps = plan_shard_rebalance(spec, state)
-        refuse_unconfirmed_risks(steps, spec, state)
+        refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
         result = RebalanceResult(
             changed=result.changed or bool(steps),
             steps=[*result.steps, *map(str, steps)],

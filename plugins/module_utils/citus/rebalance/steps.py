@@ -24,7 +24,8 @@ class StartRebalance(RebalanceStep):
         return "start a rebalance"
 
     def find_risks(self, spec: RebalanceSpec, state: ClusterState) -> Iterable[Risk]:
-        return membership.find_damage(state.metadata, spec.hosts).values()
+        damage = membership.find_damage(state.metadata, spec.hosts)
+        return [*damage.values(), *shard_moves.find_code_risks(state, spec.database)]
 
     def apply(self, target: Coordinator) -> None:
         shard_moves.start_rebalance(target.session, target.options.shard_transfer_mode, self.strategy)

@@ -15,7 +15,7 @@ from ...host.facts import read_memory_mb
 from ...host.findings import Finding
 from ...host.sandbox import Process, copy_input, create_scratch_directory
 from ...host.startup import StartCheck, describe_key_pair, list_pending
-from .. import client, cluster, sandbox
+from .. import access, client, cluster, sandbox
 from ..data_directory import inspect_data_directory, read_postmaster_status
 from ..password.observe import read_roles
 from ..password.plan import determine_rotation
@@ -42,9 +42,6 @@ PATRONI_SETTINGS_FILE = "patroni.dynamic.json"
 _SHARD_MOVE_QUERY = """SELECT
     EXISTS (SELECT FROM pg_catalog.pg_replication_slots WHERE active AND slot_name LIKE 'citus_shard_%')
     OR EXISTS (SELECT FROM pg_catalog.pg_subscription WHERE subenabled AND subname LIKE 'citus_shard_%')"""
-_OWN_SEARCH_PATH_QUERY = """SELECT EXISTS (
-    SELECT FROM pg_db_role_setting s JOIN pg_database d ON d.oid = s.setdatabase, unnest(s.setconfig) setting
-    WHERE d.datname = %s AND pg_get_userbyid(s.setrole) = session_user AND starts_with(setting, 'search_path='))"""
 
 
 @dataclass(frozen=True)
@@ -184,7 +181,8 @@ def _add_running_server(spec: DesiredServer, state: ServerState) -> ServerState:
         state = replace(state, metadata=None)
     elif database.exists:
         with server.connect(spec.database.name) as session:
-            database = _add_extensions(session, database)
+            corrections = session.fetch_rows(access.Correction, settings.build_access_query(spec))
+            database = replace(_add_extensions(session, database), corrections=[c.description for c in corrections])
             is_moving = bool(spec.patroni and database.library and not running.is_standby and is_moving_shards(session))
             patroni = replace(state.patroni, is_moving_shards=is_moving)
             state = replace(state, metadata=cluster.read_metadata(session), patroni=patroni)
@@ -270,18 +268,12 @@ def _inspect_database(session: client.Session, spec: ServerSpec) -> DatabaseStat
     locale = session.fetch_optional(str, "SELECT datcollate FROM pg_database WHERE datname = %s", [spec.database.name])
     observers = session.fetch_column(
         str,
-        "SELECT rolname FROM pg_roles WHERE rolcanlogin AND rolname LIKE 'cistern-%' "
-        "AND pg_has_role(oid, 'pg_monitor', 'MEMBER')",
+        "SELECT rolname FROM pg_roles WHERE rolcanlogin AND (rolname = %s OR rolname = %s "
+        "AND pg_has_role(oid, 'pg_monitor', 'MEMBER'))",
+        [access.POOLER, access.EXPORTER],
     )
     rotation = determine_rotation(roles, read_roles(session, roles, spec.password))
-    return DatabaseState(
-        exists=owner is not None,
-        owner=owner,
-        locale=locale,
-        shares_search_path=not session.fetch_value(bool, _OWN_SEARCH_PATH_QUERY, [spec.database.name]),
-        role=rotation,
-        observers=observers,
-    )
+    return DatabaseState(exists=owner is not None, owner=owner, locale=locale, role=rotation, observers=observers)
 
 
 def _add_extensions(session: client.Session, database: DatabaseState) -> DatabaseState:

@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 
+from .. import access
 from ..spec import list_preloaded_libraries
 from .spec import Database, ServerSpec
 
@@ -81,6 +82,12 @@ def compute_mandatory_settings(spec: ServerSpec, machine: Machine) -> dict[str, 
     if supports_output_plugin_libraries(machine.version):
         found["output_plugin_libraries"] = "pgoutput, test_decoding, citus"
     return found
+
+
+def build_access_query(spec: ServerSpec) -> str:
+    """Return the query for the node's access.Correction rows."""
+    timeout = str(FAILOVER_SETTINGS["citus.node_connection_timeout"]) if spec.patroni else "30s"
+    return access.build_query(spec.database.memberships, int(timeout.removesuffix("s")) * 1000)
 
 
 def supports_output_plugin_libraries(version: tuple[int, int]) -> bool:

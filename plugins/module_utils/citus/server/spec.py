@@ -23,6 +23,8 @@ class Database:
     name: str
     roles: list[str]
     locale: str = BASE_LOCALE
+    # {role that Cistern manages: the roles of which it may be a member}
+    memberships: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)

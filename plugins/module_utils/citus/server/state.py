@@ -63,7 +63,7 @@ class DatabaseState:
     owner: str | None = None
     # None if the owner's role does not exist.
     role: Rotation | None = None
-    # Cistern's monitoring roles.
+    # The roles of the exporter and of PgBouncer.
     observers: list[str] = field(default_factory=list)
     # citus and citus_columnar, if a package provides them.
     extensions: dict[str, ExtensionState] = field(default_factory=dict)
@@ -71,8 +71,8 @@ class DatabaseState:
     library: str = ""
     # LC_COLLATE, or None without the database.
     locale: str | None = None
-    # Whether the owner's ALTER DATABASE ... SET search_path would also apply to the superuser.
-    shares_search_path: bool = False
+    # The descriptions of the pending changes to the roles' privileges and settings; see access.py.
+    corrections: list[str] = field(default_factory=list)
 
     @property
     def has_citus(self) -> bool:

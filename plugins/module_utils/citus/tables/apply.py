@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 from collections.abc import Callable
 
-from ...host.errors import Refused
+from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity, format_all
 from ...host.interruption import require_active_run
 from ...host.safety import refuse_unconfirmed_risks
@@ -40,10 +41,23 @@ def _distribute_tables(
             for step in steps:
                 require_active_run()
                 started.append(step)
-                step.apply(session)
+                with _connect_as_owner(state.tables[step.table].owner, session, spec) as owner:
+                    step.apply(owner)
             state = observe_tables(session)
             require_convergence(plan_table_distribution(tables, state))
-        except (client.Error, client.Blocked, Refused, OSError, RuntimeError) as error:
+        except (client.Error, Failed, Refused, OSError, RuntimeError) as error:
             problem = client.describe_failed_step(started[-1].describe(), error)
             raise client.Incomplete(problem, TablesResult(steps=[*map(str, started)])) from error
     return TablesResult(bool(steps), [*map(str, steps)], format_all(collect_table_warnings(tables, state)))
+
+
+def _connect_as_owner(
+    owner: str | None, session: client.Session, spec: TablesSpec
+) -> contextlib.AbstractContextManager[client.Session]:
+    """Copying the rows into shards evaluates the table's constraints, which the superuser must not do."""
+    try:
+        return client.connect_as(owner, session, spec) if owner else contextlib.nullcontext(session)
+    except client.Error as error:
+        problem = f"cannot log in as the table's owner {owner!r}: {client.format_error(error)}"
+        remedy = "Make citus_user the owner, or give the owner LOGIN and a citus_hba rule"
+        raise Failed(Finding("CITUS_TABLE_OWNER_LOGIN_FAILED", problem, remedy)) from error

@@ -22,6 +22,7 @@ _BYTES = """(WITH RECURSIVE segments (number, size) AS (
 _TABLES = f"""
 SELECT n.nspname || '.' || c.relname AS name, c.oid::bigint, pg_catalog.format('%I.%I', n.nspname, c.relname) AS quoted,
     c.relkind::text, {_BYTES} AS bytes,
+    (SELECT rolname FROM pg_catalog.pg_roles WHERE oid = c.relowner AND NOT rolsuper) AS owner,
     (c.relkind = 'p' OR {cluster.HAS_REPLICA_IDENTITY}) AS has_replica_identity,
     (SELECT pn.nspname || '.' || pc.relname FROM pg_catalog.pg_inherits h JOIN pg_catalog.pg_class pc
         ON pc.oid = h.inhparent JOIN pg_catalog.pg_namespace pn ON pn.oid = pc.relnamespace
@@ -74,6 +75,8 @@ class TableState:
     colocation: int | None = None
     column: str | None = None
     shards: int | None = None
+    # None for a superuser.
+    owner: str | None = None
     # False for views and foreign tables.
     is_table: bool = True
     # Whether it is a Citus-managed local table.
@@ -114,6 +117,7 @@ class TableRow:
     colocation: int | None = None
     column: str | None = None
     shards: int | None = None
+    owner: str | None = None
 
 
 @dataclass(frozen=True)
@@ -162,6 +166,7 @@ def parse_table(row: TableRow) -> TableState:
         colocation=row.colocation,
         column=row.column,
         shards=row.shards,
+        owner=row.owner,
         is_table=row.relkind in ("r", "p"),
         is_managed_local=row.partmethod == "n" and row.repmodel != "t" and row.colocation == 0,
     )

@@ -135,9 +135,7 @@ def validate_joining_nodes(
         is_uncontested = was_member or all(served[slot] is None for slot in slots)
         if _is_primary_with_keys(view) and not (is_uncontested and serves):
             known = [entry for each in member_endpoints for entry in views[each].entries.values()]
-            had_other_id = not was_member and any(
-                each.endpoint == endpoint or "noaddr" in each.flags for each in known
-            )
+            had_other_id = not was_member and any(each.endpoint == endpoint or "noaddr" in each.flags for each in known)
             raise LosesData(explain_joining_node_has_keys(hosts[endpoint], view.keys, cluster, had_other_id))
         foreign = [
             each.endpoint

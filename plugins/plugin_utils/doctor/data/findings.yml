@@ -479,6 +479,7 @@ __doctor_findings:
     caused_by: [disk]
     outlasts_cause: true
   CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
+  CITUS_ROLE_PRIVILEGED: {severity: warning, topic: Database, means: a role has an attribute or a membership that the inventory does not declare}
   CITUS_USER_UNDECLARED: {severity: warning, topic: Database, means: a user was deleted from citus_users but still exists}
   CITUS_BACKUP_INCOMPLETE: {severity: warning, topic: Database, means: no restore point has a backup of exactly the current nodes}
   CITUS_BACKUP_UNREADABLE: {severity: warning, topic: Database, means: a primary cannot read the backup repository}

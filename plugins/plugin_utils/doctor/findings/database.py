@@ -106,6 +106,13 @@ def _check_pooler(case: Diagnosis, node: Node, state: CitusState) -> Iterator[Do
 
 
 def _check_users(case: Diagnosis, node: Node, state: CitusState) -> Iterator[DoctorFinding]:
+    if state.excess:
+        text = "Some roles have more privileges than the inventory declares."
+        evidence = {"the fix will": escape_unprintable("; ".join(state.excess))}
+        evidence["recovery"] = "If no operator granted them, treat the cluster as compromised."
+        yield case.make_finding(
+            "CITUS_ROLE_PRIVILEGED", node.host, text, evidence, case.format_playbook_command("citus")
+        )
     if names := sorted({*state.users} - {user.name for user in node.present_users}):
         advice = "list them in citus_users with `state: absent`, and then run the fix"
         text, evidence = "Some users are no longer in citus_users.", {"users": ", ".join(names), "recovery": advice}

@@ -39,6 +39,7 @@
     stop: "{{ citus_rebalance_stop | default(false) }}"
     strategy: "{{ citus_rebalance_strategy | default('') }}"
     timeout: "{{ citus_shard_move_timeout }}"
+    confirm: "{{ cistern_confirm | default([]) }}"
   when: __citus_node.is_coordinator
   tags: [citus, citus_rebalance]
 

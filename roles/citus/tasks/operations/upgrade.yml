@@ -66,9 +66,7 @@
       become_user: postgres
       # Without pipelining, becoming an unprivileged user requires the acl package.
       vars: {ansible_pipelining: true}
-      environment:
-        # The module calls functions without a schema, and the application could define its own.
-        PGOPTIONS: -c citus.enable_ddl_propagation=off -c search_path=pg_catalog
+      environment: "{{ __citus_local_session }}"
       # citus_columnar is versioned separately from citus.
       loop: "{{ __citus_packages.extensions }}"
       loop_control:

@@ -163,6 +163,9 @@ CREATE FUNCTION pg_catalog.get_rebalance_table_shards_plan(
     OUT table_name regclass, OUT shardid bigint, OUT shard_size bigint,
     OUT sourcename text, OUT sourceport int, OUT targetname text, OUT targetport int
 ) RETURNS SETOF record LANGUAGE sql SET search_path = pg_catalog AS $$
+    -- Like Citus, this measures the shards with a name that the other node resolves in its own search_path.
+    SELECT result FROM pg_dist_node n, master_run_on_worker(ARRAY[n.nodename], ARRAY[n.nodeport],
+        ARRAY['SELECT pg_total_relation_size(''pg_catalog.pg_am'')'], false) WHERE n.isactive AND n.noderole = 'primary';
     SELECT d.logicalrelid, d.shardid, pg_total_relation_size(d.logicalrelid)
             / (SELECT count(*) FROM pg_dist_shard o WHERE o.logicalrelid = d.logicalrelid),
         s.nodename, s.nodeport, t.nodename, t.nodeport

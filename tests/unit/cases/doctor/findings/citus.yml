@@ -9,6 +9,17 @@ citus-user-undeclared:
     have:
       db1: {citus: {users: []}}
 
+citus-role-privileged:
+  fires:
+    have:
+      db1: {citus: {excess: [remove the attribute SUPERUSER from chat_app]}}
+    findings: [db1 CITUS_ROLE_PRIVILEGED]
+    finding:
+      evidence: [SUPERUSER]
+  quiet:
+    have:
+      db1: {citus: {excess: []}}
+
 citus-backup-incomplete:
   fires:
     have:
