@@ -25,12 +25,12 @@ jobs:
     name: make test on Ubuntu 24.04, with Ubuntu 24.04 and Debian 12 hosts
     runs-on: ubuntu-24.04
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       - run: make test
         timeout-minutes: 45
       - name: Upload the logs
         if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f  # v6.0.0
         with:
           name: logs-test
           path: ${{ env.LOGS }}
@@ -47,7 +47,7 @@ jobs:
     env:
       MOLECULE_IMAGE: ${{ matrix.image }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       - run: make setup
       - run: . .venv/bin/activate && molecule test
 
@@ -57,7 +57,7 @@ jobs:
     outputs:
       jobs: ${{ steps.list.outputs.jobs }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       - id: list
         run: |
           jobs=$(tests/run --all --list)
@@ -76,9 +76,9 @@ jobs:
       STAGE: ${{ matrix.stage }}
       LAB_SUITE: ${{ matrix.lab_suite }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       - name: Install micromamba, which provides other versions of Python and the servers
-        uses: mamba-org/setup-micromamba@v3
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476  # v3.0.0
       - run: make setup-test
         timeout-minutes: 30
       # The tests of privilege boundaries require root. Unlike a job's timeout, that of a step lets the upload run.
@@ -86,7 +86,7 @@ jobs:
         timeout-minutes: 90
       - name: Upload the logs
         if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f  # v6.0.0
         with:
           name: logs-stage-${{ strategy.job-index }}
           path: ${{ env.LOGS }}
@@ -103,12 +103,12 @@ jobs:
     env:
       SOAK: ${{ matrix.stack }}
     steps:
-      - uses: actions/checkout@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
       - run: make soak
         timeout-minutes: 90
       - name: Upload the logs
         if: failure()
-        uses: actions/upload-artifact@v6
+        uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f  # v6.0.0
         with:
           name: logs-soak-${{ matrix.stack }}
           path: ${{ env.LOGS }}
