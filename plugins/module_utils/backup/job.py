@@ -18,6 +18,7 @@ from typing import Generic, TypeVar
 
 from ..host import fs, records, wait
 from ..host.findings import Finding
+from ..host.lock import open_lock_file
 from ..host.programs import BackupResult, JobResult, JobStatus
 from .errors import BackupFailed, NotReachable
 
@@ -50,6 +51,7 @@ class Job(Generic[Config, State]):
         self.operation = ""
         # Set by request(), and returned in the result.
         self.request_id = ""
+        self._has_sought_request = False
 
     def secret(self, name: str) -> str:
         return read_text(os.path.join(self._credentials, name))
@@ -59,7 +61,7 @@ class Job(Generic[Config, State]):
 
     def update_state(self, change: Callable[[State], State]) -> State:
         """Replace the saved state with `change(saved state)`, atomically and under a file lock, and return it."""
-        with fs.open(self.path("facts.lock"), "w", encoding="utf-8") as file:
+        with open_lock_file(self.path("facts.lock")) as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             state = change(self.load_state())
             fs.write_text(self.path("facts.json"), json.dumps(records.dump(state)), 0o600, durable=True)
@@ -84,6 +86,7 @@ class Job(Generic[Config, State]):
 
     def consume_request(self) -> object:
         """Delete the request file and return its content. The result of the job then contains the request's ID."""
+        self._has_sought_request = True
         try:
             found = json.loads(read_text(self.path("request.json")))
         except FileNotFoundError:
@@ -91,21 +94,23 @@ class Job(Generic[Config, State]):
         # A timer can start this job between the request for another operation and the start of that operation.
         if found.pop("operation", self.operation) != self.operation:
             return None
-        fs.unlink(self.path("request.json"))
+        fs.unlink(self.path("request.json"), missing_ok=True)
         self.request_id = found.pop("id", "")
         return found
 
     def write_result(self, result: JobResult, ok: bool, unreachable: bool = False) -> None:
         """Write the operation's result to a file, for the Ansible module that started the operation."""
         invocation = os.environ.get("INVOCATION_ID", "")
-        status = JobStatus(ok, self.request_id, str(result.message), invocation, time.time(), unreachable)
+        status = JobStatus(
+            ok, self.request_id, str(result.message), invocation, time.time(), unreachable, self._has_sought_request
+        )
         content = {**records.dump(status), **records.dump(result)}
         fs.write_text(self.path(f"{self.operation}.json"), json.dumps(content), 0o600)
 
     @contextlib.contextmanager
     def locked(self, name: str = "lock", seconds: float | None = None) -> Iterator[None]:
         """Hold a file lock so that only one backup job runs for this server. A killed job releases the lock."""
-        with fs.open(self.path(name), "w", encoding="utf-8") as file:
+        with open_lock_file(self.path(name)) as file:
             for _elapsed in wait.poll(LOCK_SECONDS if seconds is None else seconds, 0.5):
                 with contextlib.suppress(BlockingIOError):
                     fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -6,6 +6,7 @@ import contextlib
 import fcntl
 import os
 from collections.abc import Iterator
+from typing import IO
 
 from . import fs, systemd, wait
 from .findings import Finding
@@ -13,11 +14,16 @@ from .findings import Finding
 TIMEOUT_SECONDS = 600
 
 
+def open_lock_file(path: str) -> IO[str]:
+    """Open a file for flock(). It is private, because anyone who can read a file can lock it."""
+    return fs.open(path, "w", permissions=0o600, encoding="ascii")
+
+
 @contextlib.contextmanager
 def hold_machine_lock(lock_name: str) -> Iterator[None]:
     """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
     fs.makedirs(systemd.RUNTIME_DIRECTORY)
-    with fs.open(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock"), "w", encoding="ascii") as file:
+    with open_lock_file(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock")) as file:
         for _elapsed in wait.poll(TIMEOUT_SECONDS, 0.02):
             with contextlib.suppress(BlockingIOError):
                 fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)

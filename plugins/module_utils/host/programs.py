@@ -63,6 +63,8 @@ class JobStatus:
     at: float = 0
     # Whether the job failed because the repository was unreachable.
     unreachable: bool = False
+    # Whether the job came as far as looking for a request.
+    has_sought_request: bool = False
 
 
 Result = TypeVar("Result", bound=JobResult)
@@ -99,12 +101,13 @@ class BackupJobRunner:
     def _start_backup_unit_once(self, operation: str, request: object) -> object:
         """Start the backup unit once. Return the content of the result file, or None if it is for another request.
 
-        The unit may still be working on an earlier request from an Ansible module that was killed.
+        A killed run may have started the unit, which then works on an earlier request, or has found none.
         """
         self._remove_state_file(f"{operation}.json")  # The previous result.
         request_id = uuid.uuid4().hex
         fields = {**records.dump(request), "id": request_id, "operation": operation} if request else {}
-        self.write_file("request.json", json.dumps(fields).encode())
+        request_text = json.dumps(fields)
+        self.write_file("request.json", request_text.encode())
         unit, failure = f"{self._unit}@{operation}.service", None
         # A unit that is stopping cannot be started.
         wait.until(lambda: systemd.read_unit_state(unit).active != "deactivating", STOP_TIMEOUT_SECONDS, 0.2)
@@ -113,16 +116,17 @@ class BackupJobRunner:
         except RuntimeError as error:
             failure = Finding.from_error("BACKUP_FAILED", error)
         finally:
-            # The request may contain secrets, and remains if the job did not start.
-            self._remove_state_file("request.json")
+            # The request may contain secrets, and remains if the job did not start. Another one belongs to a rerun.
+            if fs.read_text_or_empty(os.path.join(self.state, "request.json")) == request_text:
+                self._remove_state_file("request.json")
         content = read_result_file(os.path.join(self.state, f"{operation}.json"))
         if not content:
             raise Refused(
                 failure or Finding("BACKUP_JOB_NO_RESULT", f"{unit} produced no result; see journalctl -u {unit}")
             )
         status = records.load(JobStatus, content, ignore_unknown=True)
-        # A job that failed before it read the request reports no request ID.
-        if request and status.asked != request_id and (status.asked or status.ok):
+        # A job that failed before it looked for a request would fail in the same way with this one.
+        if request and status.asked != request_id and (status.asked or status.ok or status.has_sought_request):
             return None
         if not status.ok:
             raise Refused(records.load(JobResult, content, ignore_unknown=True).message)

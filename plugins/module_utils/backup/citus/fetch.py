@@ -24,10 +24,7 @@ def main(job: Job) -> FetchResult:
         request = job.request(FetchRequest)
         if not request:
             raise BackupFailed(
-                Finding(
-                    "RESTORE_REQUEST_MISSING",
-                    "the file with the restore request is missing because another job consumed it; rerun the restore",
-                )
+                Finding("RESTORE_REQUEST_MISSING", "this job has no restore request; only a restore can start it")
             )
         tables = restore_and_verify(job, open_repository(job, request.source, request.stanza), request)
     counts = f"{len(tables)} tables, {sum(tables.values())} rows"

@@ -37,7 +37,7 @@ def hold_warming_lock(path: str, keeps_waiting: Callable[[], bool]) -> Iterator[
     """Hold the lock on a file. Raises Busy if another run holds it and `keeps_waiting()` returns False."""
     descriptor = fs.open_descriptor(path, os.O_RDONLY | os.O_CREAT | os.O_NOFOLLOW, 0o644)
     if os.fstat(descriptor).st_uid == os.geteuid():
-        # The service user must be able to open the lock, regardless of the creator's umask.
+        # The service user must be able to open a lock that root has created. The directory keeps other users out.
         os.fchmod(descriptor, 0o644)
     try:
         for _elapsed in wait.poll(math.inf, 0.2):
