@@ -57,7 +57,7 @@ def main() -> None:
             work = describe_work(spec.progress_of)
         module.exit_json(HealthResult(work=work), changed=False)
     hosts = map_endpoints_to_hosts(spec.nodes)
-    problems = wait.until_empty(lambda: find_health_problems(spec, hosts, with_locks=True), spec.timeout)
+    problems = wait.until_empty(lambda: find_health_problems(spec, hosts, with_warnings=True), spec.timeout)
     module.exit_json(HealthResult(problems), changed=False)
 
 

@@ -8,6 +8,7 @@ from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
+    check,
     fetch,
     job,
     listing,
@@ -27,6 +28,7 @@ from local_postgres import OS_USER
 
 OPERATIONS = {
     "stanza": stanza,
+    "check": check,
     "full": take,
     "differential": take,
     "point": point,

@@ -1,5 +1,6 @@
 """A fake pgBackRest repository, with the `info --output=json` format of version 2.45."""
 
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NoRepository
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import parse_stanza
 
 NOON = 1795867200  # 2026-11-28 12:00 UTC
@@ -44,4 +45,6 @@ class Repository:
         self.calls.append((command, *options))
         if command.replace("-", "_") in self.fails:
             raise self.fails[command.replace("-", "_")]
+        if command == "stanza-create":
+            self.fails = {name: error for name, error in self.fails.items() if not isinstance(error, NoRepository)}
         return ""

@@ -249,7 +249,8 @@ def classify_error(text: str, command: str, code: int = 0) -> BackupFailed:
             Finding(
                 "BACKUP_STANZA_MISSING",
                 f"the backup repository has no pgBackRest stanza for this node (pgbackrest {command}: {detail})",
-                "Check the repository's location. If it is new, run cistern.core.citus to initialize it",
+                "Check the repository's location. If it is new or was emptied, run cistern.core.citus_backup "
+                "-e cistern_target=<database> to initialize it",
             )
         )
     found = Failure(Finding("BACKUP_PGBACKREST_FAILED", f"pgbackrest {command}: {detail}"))

@@ -13,7 +13,7 @@ from ..host.errors import Failed
 from ..host.findings import Finding, Severity
 from . import client, membership
 from .client import Reply, Session, read_citus_version
-from .health import evaluate_health
+from .health import evaluate_health, find_failing_archives
 from .spec import Connection, split_endpoint, strip_public_schema
 from .state import (
     COORDINATOR,
@@ -35,6 +35,8 @@ _PROBE_QUERY = """SELECT pg_catalog.json_build_object(
     'blocked', (SELECT count(*) FROM pg_catalog.pg_locks JOIN pg_catalog.pg_stat_activity USING (pid)
         WHERE waitstart < pg_catalog.clock_timestamp() - interval '5 s' AND NOT granted
         AND locktype NOT IN ('virtualxid', 'advisory') AND backend_type = 'client backend'),
+    'is_archiving_failing', pg_catalog.current_setting('archive_mode') <> 'off' AND EXISTS (
+        SELECT FROM pg_catalog.pg_stat_archiver WHERE last_failed_time > coalesce(last_archived_time, '-infinity')),
     'wal_level', pg_catalog.current_setting('wal_level'))"""
 # Reference tables (t) are on every node, and local tables (colocation 0) never move.
 _MOVABLE = "p.repmodel <> 't' AND p.colocationid <> 0"
@@ -97,7 +99,7 @@ def add_rebalance_plan(session: Session, state: ClusterState, strategy: str = ""
 
 
 def find_health_problems(
-    where: Connection, hosts: Mapping[str, str], timeout: str = client.OBSERVE_TIMEOUT, with_locks: bool = False
+    where: Connection, hosts: Mapping[str, str], timeout: str = client.OBSERVE_TIMEOUT, with_warnings: bool = False
 ) -> list[Finding]:
     """Connect to the local node and apply the health rules to the cluster. `hosts` is {endpoint: inventory host}."""
     try:
@@ -107,7 +109,8 @@ def find_health_problems(
         return [client.describe_error(error)]
     except (client.Absent, client.Error) as error:
         return [Finding("CITUS_NODE_UNREACHABLE", f"cannot query the local node: {client.format_error(error)}")]
-    return evaluate_health(topology, hosts) + (_find_lock_queues(topology, hosts) if with_locks else [])
+    warnings = [*_find_lock_queues(topology, hosts), *find_failing_archives(topology, hosts)]
+    return evaluate_health(topology, hosts) + (warnings if with_warnings else [])
 
 
 def _find_lock_queues(topology: Topology, hosts: Mapping[str, str]) -> list[Finding]:

@@ -47,6 +47,22 @@ def evaluate_health(topology: Topology, hosts: Mapping[str, str]) -> list[Findin
     return [dataclasses.replace(finding, values={"host": host}) for host, finding in found if finding]
 
 
+def find_failing_archives(topology: Topology, hosts: Mapping[str, str]) -> list[Finding]:
+    """Return warnings for a run's summary. They block no restart, and the doctor has a more detailed check."""
+    return [
+        Finding(
+            "CITUS_ARCHIVE_FAILING",
+            f"WAL archiving fails on {hosts.get(endpoint, endpoint)}, so new changes cannot be restored and WAL fills "
+            "the disk",
+            "Run cistern.core.citus_backup -e cistern_target=<database>, which initializes an emptied repository or "
+            "reports the cause. See docs/alerts/CitusArchiveFailing.md",
+            severity=Severity.WARNING,
+        )
+        for endpoint, probe in topology.probes.items()
+        if probe.is_archiving_failing
+    ]
+
+
 def _evaluate_node(host: str, node: NodeState, probe: Probe) -> Finding | None:
     if not probe.reachable:
         return describe_unreachable_node(host, probe)

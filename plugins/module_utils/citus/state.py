@@ -76,6 +76,8 @@ class Probe:
     read_only: bool = False
     # The number of client sessions that have waited for a lock for more than 5 s.
     blocked: int = 0
+    # Whether the archiver's last attempt failed.
+    is_archiving_failing: bool = False
 
 
 @dataclass(frozen=True)

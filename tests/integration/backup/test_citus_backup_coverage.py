@@ -1,11 +1,14 @@
 """After a change of the nodes or the repository, the inspection and the doctor agree with the restore's plan."""
 
 import dataclasses
+import shutil
 
 import citus_specs
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import client, coverage
-from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import read_metadata
+from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_health_problems, read_metadata
+from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import detect_cluster_drift
+from ansible_collections.cistern.core.plugins.module_utils.citus.nodes.spec import NodesSpec
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
 from ansible_collections.cistern.core.plugins.module_utils.doctor.citus import read_backups
 from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import Repository
@@ -15,6 +18,8 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
 from doctor_evidence import build_diagnosis, make_unit_state
 from local_citus import DATABASE, LocalCitus, create_node_template
 from local_citus_backups import create_point, enable_archiving, repository_of, run_job
+from messages import Message
+from waiting import wait_for
 
 
 @pytest.fixture
@@ -77,3 +82,38 @@ def test_latest_can_be_restored_after_enabling_backups_and_after_adding_or_remov
     cluster.run("citus_node", absent=cluster.workers[0])
     cluster.workers.clear()
     assert_backup_closes_the_gap(cluster)
+
+
+def list_run_warnings(cluster):
+    """Return the findings of a run's first inspection and those of its final health check."""
+    where = cluster.coordinator.module_params(DATABASE)
+    coordinator, *workers = (each.inventory_entry() for each in cluster.nodes)
+    spec = records.load(NodesSpec, {**where, "coordinator": coordinator, "nodes": workers, "timeout": 1, "poll": 1})
+    return detect_cluster_drift(spec).health, find_health_problems(Connection(**where), spec.hosts, with_warnings=True)
+
+
+@pytest.mark.parametrize("operation", ["differential", "check"])
+def test_run_reports_an_emptied_repository_until_a_backup_or_the_archive_check_repairs_it(cluster, operation):
+    worker = cluster.start_worker()
+    for node in cluster.nodes:
+        enable_archiving(cluster, node)
+    cluster.run("citus_node")
+    for node in cluster.nodes:
+        run_job(cluster, node, "stanza")
+        assert not run_job(cluster, node, "full").warning
+    create_point(cluster, name="")
+
+    for directory in repository_of(cluster).iterdir():
+        shutil.rmtree(directory)
+    worker.sql("SELECT pg_create_restore_point('fill'), pg_switch_wal()")
+    wait_for(lambda: list_run_warnings(cluster)[0], 30)
+    for found in list_run_warnings(cluster):
+        assert Message("CITUS_ARCHIVE_FAILING", worker.name, "cistern.core.citus_backup") in found
+
+    for node in cluster.nodes:
+        assert run_job(cluster, node, operation).warning == Message("BACKUP_STANZA_RECREATED", node.name)
+    create_point(cluster, name="")
+    assert list_run_warnings(cluster) == ([], [])
+    assert (is_due(cluster), is_reported(cluster), is_restorable(cluster)) == (False, False, True)
+    for node in cluster.nodes:
+        assert run_job(cluster, node, "verify").message == Message("BACKUP_VERIFY")

@@ -45,8 +45,8 @@ def test_health_check_warns_about_a_lock_queue(cluster):
     where = Connection(**cluster.coordinator.module_params(DATABASE))
     with ThreadPoolExecutor() as pool, hold_transaction(cluster.coordinator, "LOCK TABLE messages"):
         pool.submit(cluster.sql, "SELECT count(*) FROM messages", user=APPLICATION)
-        wait_for(lambda: find_health_problems(where, {}, with_locks=True), 60)
-        [finding] = find_health_problems(where, {}, with_locks=True)
+        wait_for(lambda: find_health_problems(where, {}, with_warnings=True), 60)
+        [finding] = find_health_problems(where, {}, with_warnings=True)
         assert finding.code == "CITUS_QUERIES_BLOCKED" and not finding.is_critical
 
 

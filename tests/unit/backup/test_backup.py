@@ -161,7 +161,7 @@ def test_backup_job_writes_a_private_result_file(unit, capsys):
     assert found.pop("at") > NOON
     result = records.dump(TakeResult(Finding("BACKUP_CREATE", "7 keys"), None, True, build_backup("redis2")))
     result |= {"text": "[BACKUP_CREATE] 7 keys", "unreachable": False}
-    assert found == {"invocation": "0123", "asked": "", "ok": True, **result}
+    assert found == {"invocation": "0123", "asked": "", "has_sought_request": False, "ok": True, **result}
     assert (unit.state / "take.json").stat().st_mode & 0o777 == 0o600
 
 

@@ -17,7 +17,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     wal_gap,
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState, Outcome
-from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NoRepository
 from ansible_collections.cistern.core.plugins.module_utils.citus import coverage
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import WalPosition
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
@@ -60,7 +60,7 @@ def test_node_whose_postgresql_cannot_be_queried_skips_the_backup_and_keeps_its_
 
 @pytest.mark.parametrize(
     ("has_stanza", "timeline", "commands"),
-    [(True, 1, ["check"]), (True, 2, ["check", "backup"]), (False, 1, ["stanza-create", "check", "backup"])],
+    [(True, 1, ["check"]), (True, 2, ["check", "backup"]), (False, 1, ["check", "stanza-create", "check", "backup"])],
 )
 def test_archiving_check_creates_a_missing_stanza_and_takes_a_backup_on_each_new_timeline(
     tmp_path, monkeypatch, has_stanza, timeline, commands
@@ -72,6 +72,7 @@ def test_archiving_check_creates_a_missing_stanza_and_takes_a_backup_on_each_new
     monkeypatch.setattr(point, "read_local_position", lambda _job: WalPosition("db1", timeline, "0/9000000"))
     job = make_job(tmp_path, operation="check", session=session)
     job.pgbackrest.found = [make_stanza("db1", make_backup("20261128-120000F"))] if has_stanza else []
+    job.pgbackrest.fails = {} if has_stanza else {"check": NoRepository("no stanza")}
     check.main(job)
     assert [call[0] for call in job.pgbackrest.calls] == commands
 

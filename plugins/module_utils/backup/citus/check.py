@@ -20,10 +20,8 @@ WAL_FILE_QUERY = "SELECT pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_ls
 def main(job: Job) -> CitusBackupResult:
     at = time.time()
     try:
-        if job.config.ha and job.config.stanza not in job.pgbackrest.info():
-            # This node was a standby when its stanza service ran.
-            job.pgbackrest.call("stanza-create")
-        job.pgbackrest.call("check")
+        # The repository may have been emptied, or this node was a standby when its stanza service ran.
+        recreated = job.call_with_stanza("check")
         has_backup = _has_backup(job)
     except (BackupFailed, OSError) as error:
         record_failed_check(job, at, error)
@@ -33,8 +31,9 @@ def main(job: Job) -> CitusBackupResult:
         with job.locked(seconds=nodes.BACKUP_LOCK_TIMEOUT_SECONDS):
             # Another job may have taken the backup while this one waited for the lock.
             if not _has_backup(job):
-                return take_backup(job, "diff" if job.config.ha else "full")
-    return CitusBackupResult(describe_working_archive(job), None)
+                result = take_backup(job, "diff" if job.config.ha else "full")
+                return replace(result, warning=result.warning or recreated)
+    return CitusBackupResult(describe_working_archive(job), recreated)
 
 
 def _has_backup(job: Job) -> bool:

@@ -7,13 +7,13 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 
 from ...citus import client
-from ...citus.coverage import Scope
+from ...citus.coverage import Scope, request_backup
 from ...citus.restore.points import BaseBackup, RestorePoint
 from ...citus.spec import Connection
 from ...host import wait
 from ...host.findings import Finding
 from .. import job
-from ..errors import BackupFailed
+from ..errors import BackupFailed, NoRepository
 from ..pgbackrest import LOCKED, QUERY_TIMEOUT_SECONDS, Failure, PgBackRest, Stanza
 from ..shrink import SizeDrop
 from .spec import CitusJobConfig
@@ -76,6 +76,23 @@ class Job(job.Job[CitusJobConfig, JobState]):
         """Run a pgBackRest command that needs the stanza's lock, which each restore point holds briefly."""
         if not wait.until(lambda: self._call_unless_locked(command, *options), QUERY_TIMEOUT_SECONDS, 1):
             self.pgbackrest.call(command, *options)
+
+    def call_with_stanza(self, command: str, *options: str) -> Finding | None:
+        """Like call_when_unlocked(), but create this node's stanza if it is missing, and then return a warning.
+
+        This overwrites nothing: pgBackRest refuses to create a stanza of which any file remains.
+        """
+        with contextlib.suppress(NoRepository):
+            self.call_when_unlocked(command, *options)
+            return None
+        request_backup(self.state_dir)
+        self.call_when_unlocked("stanza-create")
+        self.call_when_unlocked(command, *options)
+        return Finding(
+            "BACKUP_STANZA_RECREATED",
+            f"{self.config.shown} had no backups or WAL of {self.config.stanza}, so they start anew",
+            "If you expected earlier backups there, check that the repository is mounted, and who deleted them",
+        ).as_warning()
 
     def _call_unless_locked(self, command: str, *options: str) -> bool:
         try:

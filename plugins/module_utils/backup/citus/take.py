@@ -35,7 +35,7 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
                 # A differential backup could expire first, and leave later restore points with a base before the gap.
                 backup_type = "full"
             # pgBackRest turns a differential backup into a full one if there is no full backup yet.
-            job.call_when_unlocked("backup", f"--type={backup_type}", "--no-expire-auto")
+            recreated = job.call_with_stanza("backup", f"--type={backup_type}", "--no-expire-auto")
         fs.unlink(job.path(BACKUP_DUE), missing_ok=True)
         if job.config.coordinates:
             with job.locked("point.lock"):
@@ -63,4 +63,4 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
     if gap:
         parts.append(replace(gap, remedy="This is that backup").as_warning())
     message = Finding.step("BACKUP_CREATE", "; ".join(str(part) for part in parts if part))
-    return CitusBackupResult(message, None, newest.label if newest else "")
+    return CitusBackupResult(message, recreated, newest.label if newest else "")

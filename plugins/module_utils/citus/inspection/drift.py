@@ -51,7 +51,9 @@ def observe_citus_host(request: CitusRequest) -> CitusObservation:
     nodes = detect_cluster_drift(request.cluster) if request.cluster and not is_standby else None
     tables = detect_table_drift(request.tables) if request.tables and not is_standby else None
     users = detect_catalog_drift(request.catalog) if request.catalog and not is_standby else None
-    problems = cluster.find_health_problems(request.citus_health, {}, with_locks=True) if request.citus_health else None
+    problems = (
+        cluster.find_health_problems(request.citus_health, {}, with_warnings=True) if request.citus_health else None
+    )
     member = detect_etcd_drift(request.etcd) if request.etcd else None
     is_covered = None
     if request.coverage and node and not is_standby:
@@ -144,7 +146,7 @@ def detect_cluster_drift(spec: NodesSpec) -> ClusterDrift:
         return ClusterDrift(
             differs=bool(plan_safe_changes(spec, state, check_mode=True)),
             notes=format_all(collect_node_warnings(spec, state)),
-            health=health.evaluate_health(state, spec.hosts),
+            health=health.evaluate_health(state, spec.hosts) + health.find_failing_archives(state, spec.hosts),
         )
     except LosesData as refusal:
         return ClusterDrift(differs=True, refused=list(refusal.args))
