@@ -41,6 +41,7 @@ options:
         elements: str
         default: []
       variable: {description: The inventory variable to name in errors., type: str, default: ''}
+      only_packages: {description: A glob. Other packages are not chosen from this repository., type: str, default: ''}
   path:
     description: The file that will list the repositories, except those that another file lists already.
     type: str

@@ -34,6 +34,7 @@ class Source:
     key_url: Annotated[str, NOT_SECRET] = ""
     fingerprints: list[str] = field(default_factory=list)
     variable: str = ""
+    only_packages: str = ""
 
 
 @dataclass(frozen=True)

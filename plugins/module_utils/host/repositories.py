@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import os
 import re
 import subprocess
@@ -171,10 +172,16 @@ def describe_apt_update_error(output: str, sources: Sequence[Source]) -> Finding
     return Finding("APT_UPDATE_FAILED", "; ".join(lines) or output.strip())
 
 
-def list_versions(options: Sequence[str], name: str) -> list[str]:
-    """Return the available versions of a package, newest first."""
-    shown = run_command("apt-cache", *options, "madison", name).stdout
-    return list(dict.fromkeys(line.split("|")[1].strip() for line in shown.splitlines()))
+def list_versions(options: Sequence[str], name: str, sources: Sequence[Source] = ()) -> list[str]:
+    """Return the available versions of a package, newest first, except from `sources` that may not supply it.
+
+    A pin is not enough, because APT installs a version that is requested explicitly.
+    """
+    excluded = {
+        apt_sources.locate(each.uri) for each in sources if not fnmatch.fnmatchcase(name, each.only_packages or "*")
+    }
+    rows = [line.split("|") for line in run_command("apt-cache", *options, "madison", name).stdout.splitlines()]
+    return list(dict.fromkeys(row[1].strip() for row in rows if apt_sources.locate(row[2].split()[0]) not in excluded))
 
 
 def choose_version(
@@ -186,7 +193,7 @@ def choose_version(
     Raises Missing if no version matches. The error lists the available versions or similar packages.
     """
     name, prefix = package.name, package.version
-    found = list_versions(options, name) or list_versions(host_options, name)
+    found = list_versions(options, name, sources) or list_versions(host_options, name, sources)
     matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
     if matching:
         return f"{name}={matching[0]}"
@@ -225,7 +232,7 @@ def find_candidates(query: Query) -> Candidates:
             errors = [check_host_entry(f"{directory}/listed", each) for each in entries if each.path != query.path]
             if errors and all(errors):
                 raise Missing(errors[0])
-        others = [package.name for package in query.packages if not list_versions(options, package.name)]
+        others = [each.name for each in query.packages if not list_versions(options, each.name, query.sources)]
         host_options = download_host_lists(f"{directory}/host", others) if others else []
         install = [choose_version(options, package, query.sources, host_options) for package in query.packages]
     installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()

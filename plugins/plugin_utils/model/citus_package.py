@@ -6,6 +6,7 @@ import dataclasses
 import pathlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from urllib.parse import urlsplit
 
 from ...module_utils.citus.inspection.spec import SOURCES_FILE
 from ...module_utils.citus.server.spec import Upgrade
@@ -24,6 +25,10 @@ from .base import build_file_spec
 from .citus_cluster import ClusterModel
 
 CREATECLUSTER_FILE = "/etc/postgresql-common/createcluster.d/cistern.conf"
+# APT pins by host name, so a mirror is not restricted: its host may serve other repositories too.
+VENDOR_HOST = "repos.citusdata.com"
+VENDOR_PACKAGES = "postgresql-*-citus-*"
+PIN_TEMPLATE = "etc/apt/preferences.d/cistern-citus.pref.j2"
 
 
 @dataclass(frozen=True)
@@ -90,6 +95,7 @@ def _describe_source(name: str, repository: Repository) -> Source:
         key=repository.key,
         fingerprints=repository.fingerprints,
         variable=repository.variable,
+        only_packages=VENDOR_PACKAGES if urlsplit(repository.uri).hostname == VENDOR_HOST else "",
     )
 
 
@@ -133,6 +139,7 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
         is_server_missing=any(name in missing for name in packages.held),
         files=[
             build_file_spec(CREATECLUSTER_FILE, template="etc/postgresql-common/createcluster.d/cistern.conf.j2"),
+            build_file_spec("/etc/apt/preferences.d/cistern-citus.pref", template=PIN_TEMPLATE),
             *(offered.files if offered else []),
         ],
         install=[*candidates, *(name for name in missing if name not in packages.held)],

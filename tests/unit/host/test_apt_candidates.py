@@ -293,3 +293,12 @@ def test_key_that_passes_through_http_needs_a_fingerprint(sites, url):
 
 def test_key_download_follows_https_redirects(sites):
     assert repositories.fetch_signing_key(replace(SOURCE, key_url=f"{sites['https']}/to//key")) == "KEY"
+
+
+def test_restricted_repository_supplies_only_its_own_packages(archive, lists):
+    source = archive.source(only_packages="cistern-test-*-citus-*")
+    options = lists(source)
+    assert repositories.choose_version(options, package(), [source]).endswith("=13.2.10.citus-1")
+    with raises(repositories.Missing, "APT_PACKAGE_UNAVAILABLE"):
+        # Once the repository is installed, the host's own lists contain it too.
+        repositories.choose_version(options, package("cistern-test-15-citus"), [source], options)
