@@ -1,6 +1,8 @@
 """Text that an attacker would put in a server's reply, and checks of what the controller makes of it."""
 
+import os
 import re
+import subprocess
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
@@ -31,3 +33,9 @@ def evaluate_yaml(text, variables=None):
 def remove_quoted_text(command):
     """Return the parts of a command line that the shell interprets, which are all but those in single quotes."""
     return re.sub(r"""\\.|("(?:\\.|[^"\\])*")|'[^']*'""", lambda found: found[1] or "", command, flags=re.DOTALL)
+
+
+def split_words(command):
+    """Like shlex.split(), but with Bash, which also has $'...'. Bash executes whatever `command` leaves unquoted."""
+    output = subprocess.check_output(["bash", "-c", f"printf '%s\\0' {command}"])
+    return os.fsdecode(output).split("\0")[:-1]

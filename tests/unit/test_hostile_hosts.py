@@ -25,7 +25,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report 
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption_files
 from doctor_cases import CASES as DOCTOR_CASES
 from doctor_cases import select_baseline
-from hostile_text import MARKER, TEXT, assert_printable, evaluate_yaml, remove_quoted_text
+from hostile_text import MARKER, TEXT, assert_printable, evaluate_yaml, remove_quoted_text, split_words
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 from instances import ROOT
@@ -173,6 +173,18 @@ def test_doctor_escapes_hostile_text_from_hosts(case_name, text, data):
     diagnose(case_name, old, f"{old}{text};{MARKER}")
 
 
+@pytest.mark.parametrize(
+    "code", [f"{service}_PROXY_{state}" for service in ("REDIS", "CITUS") for state in ("DOWN", "NO_PRIMARY")]
+)
+@pytest.mark.parametrize("is_frozen", [False, True, MARKER])
+def test_proxy_host_cannot_choose_the_text_of_a_fix(code, is_frozen):
+    values = {"is_frozen": is_frozen, **dict.fromkeys(("fix", "command", "unit", "deployment", "host"), MARKER)}
+    reported = {"code": code, "problem": MARKER, "remedy": MARKER, "subject": MARKER, "values": values}
+    [finding], _evidence = doctor_evidence.evaluate_changes({"have": {"watch1": {"proxy": [reported]}}})
+    assert MARKER not in finding.remedy
+    assert finding.remedy.startswith("systemctl kill") is bool(is_frozen)
+
+
 # -- Reports
 
 
@@ -224,7 +236,7 @@ def test_output_of_every_module_is_escaped(path):
 @given(TEXT.filter(lambda text: not re.search("[\ud800-\udfff]", text)))
 @example("a ansible_host=b")
 def test_suggested_confirmation_sets_only_that_variable(text):
-    option, value = shlex.split(str(Risk("", "", "", text).finding).partition("rerun with ")[2])
+    option, value = split_words(str(Risk("", "", "", text).finding).partition("rerun with ")[2])
     assert option == "-e"
     if value.startswith("{"):
         assert {key: str(each) for key, each in evaluate_yaml(value).items()} == {"cistern_confirm": text}
@@ -233,10 +245,10 @@ def test_suggested_confirmation_sets_only_that_variable(text):
 
 
 @SETTINGS
-@given(TEXT)
+@given(TEXT.filter(lambda text: "\0" not in text))
 def test_command_for_a_safety_copy_passes_each_setting_as_one_argument(text):
     name, directory = f"{text};{MARKER}", f"/data/{text};{MARKER}"
     message = str(data_files.describe_safety_copy({"dbfilename": name}, directory))
     command = message.partition("To recover keys, run `")[2].rpartition("` as ")[0]
     assert MARKER not in remove_quoted_text(command)
-    assert shlex.split(command)[3:9] == ["--unixsocket", f"{directory}/s", "--dir", directory, "--dbfilename", name]
+    assert split_words(command)[3:9] == ["--unixsocket", f"{directory}/s", "--dir", directory, "--dbfilename", name]

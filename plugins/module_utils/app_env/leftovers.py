@@ -8,12 +8,12 @@ from __future__ import annotations
 
 import hashlib
 import os
-import shlex
 from collections.abc import Iterator, Mapping, Sequence
 
 from ..host import files, fs, haproxy
 from ..host.files import File
 from ..host.findings import Finding
+from ..host.quoting import quote_shell
 
 
 def plan_records(directory: str, host: str, paths: Sequence[str]) -> list[File]:
@@ -45,7 +45,7 @@ def find_former_files(directory: str, host: str, paths: Sequence[str]) -> Iterat
             yield Finding(
                 "APP_ENV_FORMER_FILE",
                 f"{path} is from an earlier run, may contain credentials, and is no longer updated",
-                f"Once the application no longer reads it, run: {shlex.join(['rm', path, record])}",
+                f"Once the application no longer reads it, run: {quote_shell('rm', path, record)}",
             ).as_warning()
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import dataclasses
-import shlex
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
@@ -11,6 +10,7 @@ from ..host import files
 from ..host.errors import Refused
 from ..host.files import Diff, File, FileState
 from ..host.findings import Finding
+from ..host.quoting import quote_shell
 from ..host.safety import Risk
 from . import edit, urls
 from .spec import MARKER, EnvSpec, EnvState
@@ -119,7 +119,7 @@ def _require_safe_access(spec: EnvSpec, state: EnvState, have: FileState, change
             f"{spec.path} has keys that {spec.owner} cannot read yet, and is in a directory where that user can rename "
             "any file to this name"
         )
-        remedy = f"If the file is meant for that user, run `chown {shlex.quote(spec.owner)} {shlex.quote(state.path)}`"
+        remedy = f"If the file is meant for that user, run `chown {quote_shell(spec.owner)} {quote_shell(state.path)}`"
         raise Refused(Finding("APP_ENV_FILE_FOREIGN", problem, remedy))
 
 

@@ -22,7 +22,6 @@ import fnmatch
 import grp
 import os
 import pwd
-import shlex
 import shutil
 import stat as modes
 import threading
@@ -31,6 +30,7 @@ from glob import has_magic
 
 from .errors import Refused
 from .findings import Finding
+from .quoting import quote_shell
 
 # The limit of Linux; see path_resolution(7).
 MAX_LINKS = 40
@@ -143,7 +143,7 @@ def _read_link(directory: int, name: str, path: str) -> str | None:
                 f"{path!r} is a symbolic link to {target!r} that belongs to "
                 f"{get_user_name(found.st_uid)}. Cistern follows only links that belong to root. "
                 "If you created the link, "
-                f"run `chown -h root {shlex.quote(path)}`. Otherwise remove it, and treat that user as compromised",
+                f"run `chown -h root {quote_shell(path)}`. Otherwise remove it, and treat that user as compromised",
             )
         )
     return target
@@ -183,8 +183,8 @@ def _refuse_foreign_file(entry: _Entry, descriptor: int, changes: bool) -> None:
                 Finding(
                     "FILE_LINK_FOREIGN",
                     f"The link {link!r} is in a directory of {user}, but its target {entry.path!r} belongs to "
-                    f"{get_user_name(found.st_uid)}. If that file is meant for {user}, run `chown {shlex.quote(user)}: "
-                    f"{shlex.quote(entry.path)}`. Otherwise remove the link",
+                    f"{get_user_name(found.st_uid)}. If that file is meant for {user}, run `chown {quote_shell(user)}: "
+                    f"{quote_shell(entry.path)}`. Otherwise remove the link",
                 )
             )
 

@@ -1,4 +1,4 @@
-"""Put text from a server into messages and remedies so that it stays text. For a shell word, use shlex.quote()."""
+"""Put text from a server into messages and remedies so that it stays text."""
 
 import re
 import shlex
@@ -17,6 +17,26 @@ def _escape_character(character: str) -> str:
         return character
     number = ord(character)
     return f"\\x{number:02x}" if number < 0x100 else f"\\u{number:04x}" if number < 0x10000 else f"\\U{number:08x}"
+
+
+def quote_shell(*words: str) -> str:
+    """Return words for Bash, in a command that the operator will paste. Use shlex for commands that Cistern runs.
+
+    JSON and YAML output changes quotes, so quotes alone must not be what keeps a word from running a command.
+    """
+    return " ".join(map(_quote_word, words))
+
+
+def _quote_word(word: str) -> str:
+    if word.isprintable() and not re.search(r"['$`;&|<>()]", word):
+        return shlex.quote(word)
+    return "$'" + re.sub(r"[^\w.,:/@+=-]", _escape_bytes, word, flags=re.ASCII) + "'"
+
+
+def _escape_bytes(found: re.Match[str]) -> str:
+    is_raw_byte = "\udc80" <= found[0] <= "\udcff"
+    encoded = found[0].encode("utf-8", "surrogateescape" if is_raw_byte else "surrogatepass")
+    return "".join(f"\\x{byte:02x}" for byte in encoded)
 
 
 def quote_yaml(text: str) -> str:
@@ -40,4 +60,4 @@ def format_extra_variable(name: str, value: str) -> str:
     """
     if _PLAIN.fullmatch(value):
         return f"-e {name}={value}"
-    return "-e " + shlex.quote(f"{{{name}: {quote_yaml(value)}}}")
+    return "-e " + quote_shell(f"{{{name}: {quote_yaml(value)}}}")

@@ -12,7 +12,6 @@ import itertools
 import os
 import re
 import secrets
-import shlex
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Protocol
@@ -20,7 +19,7 @@ from typing import Protocol
 from ..host import files, fs, versions
 from ..host.errors import Refused
 from ..host.findings import Finding
-from ..host.quoting import escape_unprintable
+from ..host.quoting import escape_unprintable, quote_shell
 from ..host.records import FilePath, Secret
 from ..host.safety import HARMLESS, Effect, Hazard, Step
 from . import configuration, modes
@@ -569,8 +568,8 @@ def check_file_mode(path: str) -> list[Finding]:
     found = fs.stat(path)
     mode = found.st_mode
     # As root, chmod would follow a link that the owner puts in the file's place.
-    remedy = shlex.join(
-        ["setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups", "chmod", "o=", path]
+    remedy = quote_shell(
+        "setpriv", f"--reuid={found.st_uid}", f"--regid={found.st_gid}", "--clear-groups", "chmod", "o=", path
     )
     problem = f"{path} contains password hashes and is world-readable"
     return [Finding("ACL_FILE_WORLD_READABLE", problem, f"Run: {remedy}").as_warning()] if mode & 0o007 else []

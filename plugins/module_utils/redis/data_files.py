@@ -10,7 +10,6 @@ import contextlib
 import dataclasses
 import glob
 import os
-import shlex
 import time
 import typing
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
@@ -19,6 +18,7 @@ from dataclasses import dataclass, field
 from ..host import files, fs, sandbox
 from ..host.findings import Finding, Severity
 from ..host.formatting import format_size
+from ..host.quoting import quote_shell
 from . import flavors, modules, temporary_server
 from .connection import Client
 from .info import Info
@@ -225,7 +225,7 @@ def check_directory_handover(wanted: Iterable[files.File], names: Sequence[str] 
         Finding(
             "REDIS_DIRECTORY_SHARED",
             f"The user {file.owner} would become the owner of {file.path}, which contains {found[0]!r}",
-            f"Use a dedicated directory, or run `chown {file.owner}: {shlex.quote(file.path)}`",
+            f"Use a dedicated directory, or run `chown {file.owner}: {quote_shell(file.path)}`",
         )
         for file in wanted
         if file.owner in flavors.FLAVORS and file.text is None and not file.absent
@@ -375,8 +375,8 @@ def describe_safety_copy(settings: Settings, directory: str, is_aof: bool = Fals
     return Finding(
         "REDIS_DATA_KEPT",
         f"A copy of the previous data is in {directory}",
-        f"To recover keys, run `{shlex.join(command)}` as {flavors.USER} and MIGRATE them from that server. Delete the "
-        "directory when it is no longer needed.",
+        f"To recover keys, run `{quote_shell(*command)}` as {flavors.USER} and MIGRATE them from that server. "
+        "Delete the directory when it is no longer needed.",
         severity=Severity.NOTE,
         values={"directory": directory},
     )

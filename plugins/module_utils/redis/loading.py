@@ -10,7 +10,6 @@ import contextlib
 import math
 import os
 import re
-import shlex
 import stat
 import typing
 from dataclasses import dataclass, field, replace
@@ -18,6 +17,7 @@ from dataclasses import dataclass, field, replace
 from ..host import fs, logs, sandbox
 from ..host.findings import Finding
 from ..host.formatting import format_size
+from ..host.quoting import quote_shell
 from . import data_files, flavors, runtime
 from .connection import Client, parse_pairs
 from .data_files import LOAD_LIMIT_BYTES, DataFiles, Segment, Settings
@@ -111,7 +111,7 @@ def check_mount(directory: str, was_used: bool) -> Survey | None:
     for path in parents:
         if path in _list_mount_points(FSTAB) and fs.realpath(path) not in mounted and path != "/":
             problem = f"{directory} belongs on the volume {path} of {FSTAB}, which is not mounted"
-            remedy = f"Run `mount {shlex.quote(path)}`. If the volume is gone, remove its line from {FSTAB}"
+            remedy = f"Run `mount {quote_shell(path)}`. If the volume is gone, remove its line from {FSTAB}"
             return Survey(Finding("REDIS_VOLUME_MISSING", problem, remedy, values={"mount": path}), is_blocked=True)
     nearest = next(filter(fs.exists, parents))
     is_bare = fs.get_user_name(fs.stat(nearest).st_uid) not in (flavors.USER, *flavors.FLAVORS) and not fs.listdir(
@@ -235,7 +235,7 @@ def _describe_disagreement(settings: Settings, snapshot: DataFiles, replayed: Da
     dump, (_rdb, aof) = data_files.get_path(settings, "dbfilename"), data_files.list_files(settings)
     single = data_files.get_path(settings, "appendfilename")
     entry = single if single in aof else data_files.get_path(settings, "appenddirname")
-    move = shlex.join(["runuser", "-u", flavors.USER, "--", "mv", "--backup=numbered", "-T", entry, f"{entry}.unused"])
+    move = quote_shell("runuser", "-u", flavors.USER, "--", "mv", "--backup=numbered", "-T", entry, f"{entry}.unused")
     problem = (
         f"{dump} has {data_files.describe_data_size(snapshot)}, but Redis would load only the AOF, which has "
         f"{data_files.describe_data_size(replayed)}"

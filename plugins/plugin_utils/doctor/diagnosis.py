@@ -5,7 +5,6 @@ from __future__ import annotations
 import enum
 import functools
 import pathlib
-import shlex
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Literal
@@ -21,6 +20,7 @@ from ...module_utils.doctor.service import ServerState
 from ...module_utils.host import records
 from ...module_utils.host.endpoint import convert_to_connect_address
 from ...module_utils.host.findings import Finding, Severity
+from ...module_utils.host.quoting import quote_shell
 from ...module_utils.redis import acl
 from ...module_utils.redis.topology import Node
 from .. import ansible_compat
@@ -401,7 +401,7 @@ def list_connect_addresses(bind: Iterable[str]) -> list[str]:
 
 def quote_shell_argument(text: object) -> str:
     """Quote a value as one shell word. A leading hyphen gets the prefix ./, so that the word is not an option."""
-    return shlex.quote(f"./{text}" if str(text).startswith("-") else str(text))
+    return quote_shell(f"./{text}" if str(text).startswith("-") else str(text))
 
 
 def format_cli_script(commands: str) -> str:

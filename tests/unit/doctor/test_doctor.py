@@ -37,6 +37,7 @@ from doctor_evidence import (
     make_healthy_citus_groups,
     make_healthy_deployment,
 )
+from hostile_text import split_words
 from messages import parse_expected_messages
 
 ROOT = Path(__file__).resolve().parents[3]
@@ -120,7 +121,7 @@ def test_suggested_fix_commands_quote_names_and_use_the_right_server_address():
     assert shlex.split(case.format_playbook_command("app_env", limit="app 1")) == [
         "ansible-playbook", "-i", "inventories/staging", "cistern.core.app_env", "--limit", "app 1",
     ]  # fmt: skip
-    assert shlex.split(f"chmod o= {diagnosis.quote_shell_argument(odd)}")[-1] == odd
+    assert split_words(f"chmod o= {diagnosis.quote_shell_argument(odd)}")[-1] == odd
     assert case.format_cli("redis1", "ping") == "redis-cli --askpass -h 192.0.2.11 -p 6380 ping"
     assert case.format_cli("redis2", "ping") == "redis-cli --askpass ping"
     for endpoint in ("fd00::1 6379", "[fd00::1]:6379"):

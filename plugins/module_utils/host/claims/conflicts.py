@@ -5,11 +5,11 @@ Each finding names the variable, its location, the conflict and the remedy.
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 
 from ..endpoint import get_ip_version, has_address_overlap
 from ..findings import Finding
+from ..quoting import quote_shell
 from . import overrides
 from .observe import Usage
 from .processes import Listener, Process
@@ -81,7 +81,7 @@ def _describe_process(process: Process) -> str:
 
 def _quote_unit(unit: str) -> str:
     """Quote a unit name for a shell. It is read from a control group, which a user's own processes can name."""
-    return ("-- " if unit.startswith("-") else "") + shlex.quote(unit)
+    return ("-- " if unit.startswith("-") else "") + quote_shell(unit)
 
 
 def _describe_conflict_remedy(process: Process | None, usage: Usage, port: int | None = None) -> str:
@@ -120,7 +120,7 @@ def _find_postgres_cluster_port_conflicts(claims: Claims, usage: Usage) -> Itera
                     "postgresql_version",
                 )
                 continue
-            words = shlex.join([version, name])
+            words = quote_shell(version, name)
             yield Finding(
                 "HOST_POSTGRESQL_PORT_CONFLICT",
                 f"{text}; change {claim.variable}, move that cluster to another port "
