@@ -81,6 +81,8 @@ releases:
         - A choice of the application's Redis database, ``app_env_redis_database``.
           An existing URL moves to another database only if the inventory or a confirmation
           says so.
+        - A warning in every run while WAL archiving fails, new Citus backups in an emptied
+          repository, and a doctor's check for damaged pages.
         - An error that names ``become`` if a role lacks root privileges.
         - A bytecode cache in the collection's directory on the controller, which shortens
           later runs. The modules leave no bytecode on the hosts.

@@ -77,8 +77,6 @@ class Slot:
     retained_bytes: int
     # The consumer's process, or 0.
     pid: int = 0
-    # Of a logical slot.
-    database: str = ""
 
 
 @dataclass(frozen=True)
@@ -123,6 +121,8 @@ class Activity:
     archive: Archive = Archive()
     # The age of the oldest unfrozen transaction ID or multixact ID.
     xid_age: int = 0
+    # The reads of pages with an invalid checksum, since the last crash or pg_stat_reset().
+    checksum_failures: int = 0
 
     def may_hide_lock_queue(self) -> bool:
         """Whether a primary has idle or prepared transactions, and no session waits for any of them at this instant."""
@@ -186,7 +186,7 @@ SELECT coalesce(rolname, '') AS user, coalesce(datname, '') AS database FROM pg_
 LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
 WHERE setting ~* '^default_transaction_read_only=(on|t|y|1)' AND (setdatabase = 0 OR datname = current_database())"""
 _SLOTS = """
-SELECT slot_name AS name, coalesce(active_pid, 0) AS pid, coalesce(database, '') AS database,
+SELECT slot_name AS name, coalesce(active_pid, 0) AS pid,
     coalesce(CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() ELSE pg_current_wal_lsn() END - restart_lsn,
         0)::bigint AS retained_bytes
 FROM pg_replication_slots"""
@@ -218,6 +218,7 @@ SELECT json_build_object(
     'synchronous', ARRAY(SELECT application_name FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')),
     'slots', {_rows(_SLOTS)},
     'archive', ({_ARCHIVE}),
+    'checksum_failures', (SELECT coalesce(sum(checksum_failures), 0) FROM pg_stat_database),
     'xid_age', (SELECT max(greatest(age(datfrozenxid), mxid_age(datminmxid))) FROM pg_database))"""
 
 # Returns a list of SequenceUsage, for the ascending sequences that are more than half used. It is a separate query,

@@ -124,9 +124,7 @@ def collect_unit_state_and_logs(unit: str, log: str = "") -> Unit:
     properties = {key: text for key, _sep, text in (line.partition("=") for line in output.splitlines())}
     journal = tail = ""
     if state.active != "active" or state.restarts:
-        journal = logs.read_command_output(
-            "journalctl", "--no-pager", "--output=cat", f"--lines={logs.LINES}", f"--unit={unit}"
-        )
+        journal = logs.read_journal(unit, logs.LINES)
         tail = logs.read_file_tail(log)
     return Unit(
         **vars(state),

@@ -3,12 +3,17 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 
 from . import fs, secrets
 
 SECONDS = 5
 LINES = 8
+# Patroni logs these in every cycle (patroni/ha.py). The pattern is for Python and for `grep -E`.
+IDLE_LINE = "INFO: (no action|Lock owner)"
+# The number of a journal's last lines in which to look for other lines.
+JOURNAL_LINES = 5000
 
 
 def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -> str:
@@ -27,6 +32,13 @@ def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -
     except (OSError, subprocess.TimeoutExpired):
         return ""
     return done.stdout
+
+
+def read_journal(unit: str, lines: int, seconds: float = SECONDS) -> str:
+    """Return the last lines of a unit's journal, without those that report no event."""
+    command = ["journalctl", "--no-pager", "--output=cat", f"--lines={JOURNAL_LINES}", f"--unit={unit}"]
+    found = read_command_output(*command, seconds=seconds).splitlines()
+    return "\n".join([line for line in found if not re.search(IDLE_LINE, line)][-lines:])
 
 
 def read_file_tail(path: str, size: int = 4096, user: str | None = None) -> str:

@@ -208,8 +208,7 @@ def read_open_files_limit(pid: int) -> int:
 
 def read_journal_tail(unit: str) -> str:
     """Return the unit's last journal lines as one string."""
-    command = ["journalctl", "--no-pager", "--output=cat", "--lines=15", f"--unit={unit}"]
-    return logs.read_command_output(*command, seconds=QUERY_TIMEOUT_SECONDS).strip()
+    return logs.read_journal(unit, 15, QUERY_TIMEOUT_SECONDS).strip()
 
 
 def list_failed_units(*patterns: str) -> list[str]:

@@ -1,16 +1,21 @@
 """The doctor, the run's health check and the exporter's query detect the same faults of Citus nodes."""
 
 import functools
+import shlex
 from unittest import mock
 
+import psycopg2
+import pytest
 import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection, Node
+from ansible_collections.cistern.core.plugins.module_utils.doctor import activity
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
 from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import CitusServer
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from doctor_evidence import ROOT, evaluate_changes
 from local_citus import DATABASE
 from local_host import run_module
+from waiting import wait_for
 
 EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml").read_text())
 
@@ -52,3 +57,38 @@ def test_doctor_reports_a_worker_that_is_inactive_or_read_only_or_stopped(empty_
 
     worker.stop()
     assert_reported(cluster, "CITUS_NODE_UNREACHABLE")
+
+
+def test_doctor_reports_a_damaged_page_until_the_counter_is_reset(empty_cluster):
+    node = empty_cluster.coordinator
+
+    def list_codes():
+        have = {"db1": {"citus": {"activity": node.value(activity.QUERY)}}}
+        return [each.code for each in evaluate_changes({"have": have})[0]]
+
+    node.sql("CREATE TABLE damaged AS SELECT generate_series(1, 100) AS id")
+    path = node.data_dir / node.value("SELECT pg_relation_filepath('damaged')")
+    assert list_codes() == []
+    node.stop()
+    with path.open("r+b") as file:
+        file.seek(8000)
+        file.write(b"damage")
+    node.start()
+    with pytest.raises(psycopg2.errors.DataCorrupted):
+        node.sql("SELECT count(*) FROM damaged")
+    assert wait_for(list_codes, 30) == ["CITUS_PAGES_DAMAGED"]
+    node.sql("DROP TABLE damaged")
+    node.sql("SELECT pg_stat_reset()")
+    assert list_codes() == []
+
+
+def test_fix_drops_a_logical_slot_without_naming_its_database(empty_cluster):
+    node = empty_cluster.coordinator
+    node.sql("SELECT pg_create_logical_replication_slot('unused', 'pgoutput')")
+    [slot] = node.value(activity.QUERY)["slots"]
+    have = {"db1": {"citus": {"activity": {"slots": [{**slot, "retained_bytes": 1 << 30}]}}}}
+    [finding] = evaluate_changes({"have": have})[0]
+    words = shlex.split(finding.remedy)
+    assert words[words.index("-d") + 1] == "postgres"
+    node.sql(words[words.index("-c") + 1], database="postgres")
+    assert node.value(activity.QUERY)["slots"] == []

@@ -61,3 +61,13 @@ def test_doctor_blames_a_firewall_if_only_the_coordinator_cannot_reach_a_worker(
     have = {"db2": {"citus": {"topology": {"192.0.2.18 5432": {"reachable": False, "error": "timed out"}}}}}
     [finding], _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
     assert (finding.code, finding.subject) == ("CITUS_NODE_UNREACHABLE", "db4") and "ufw" in str(finding.evidence)
+
+
+@pytest.mark.parametrize(
+    ("host", "severity", "playbook"), [("db4", "critical", "citus_switchover"), ("db3", "warning", "citus_rebuild")]
+)
+def test_member_with_damaged_pages_is_rebuilt_once_it_is_a_standby(host, severity, playbook):
+    have = {host: {"citus": {"activity": {"checksum_failures": 2, "is_standby": host == "db3"}}}}
+    [finding], _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
+    assert (finding.code, finding.severity.value) == ("CITUS_PAGES_DAMAGED", severity)
+    assert finding.remedy.endswith(f"cistern.core.{playbook} -e cistern_target={host}")

@@ -541,6 +541,7 @@ __doctor_findings:
     caused_by: [CITUS_BACKUP_UNREADABLE]
     outlasts_cause: true
   CITUS_WAL_FILLS_DISK: {severity: critical, topic: Database, means: "the data disk is low on space because of a replication slot or failing archiving"}
+  CITUS_PAGES_DAMAGED: {severity: critical, warning_on_replica: true, topic: Database, means: the server has read pages with an invalid checksum}
   CITUS_XID_WRAPAROUND: {severity: warning, topic: Database, means: half of the transaction IDs are used; critical shortly before writes stop}
   CITUS_SEQUENCE_LIMIT: {severity: warning, topic: Database, means: a sequence is close to its limit; critical at the limit}
   CITUS_ACTIVITY_NOT_INSPECTED: {severity: warning, topic: Database, means: "the query for a node's sessions, locks and WAL failed"}

@@ -7,6 +7,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from ....module_utils.citus.patroni.health import Group, evaluate_group_health
 from ....module_utils.doctor.citus import CitusState, GroupMember
 from ....module_utils.etcd.spec import UNIT
+from ....module_utils.host import logs
 from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Problem, join_names, quote_shell_argument
 
 ETCD_LOG = f"journalctl --unit {UNIT} --lines 30"
@@ -59,7 +60,8 @@ def format_log_command(case: Diagnosis, host: str) -> str:
     node = case.hosts[host].citus
     if node and node.log_file:
         return f"tail --lines 30 {quote_shell_argument(node.log_file)}"
-    return f"journalctl{f' --unit {quote_shell_argument(node.unit)}' if node else ''} --lines 30"
+    unit = f" --unit {quote_shell_argument(node.unit)}" if node else ""
+    return f"journalctl{unit} --lines {logs.JOURNAL_LINES} | grep -Ev '{logs.IDLE_LINE}' | tail --lines 30"
 
 
 def _list_groups(case: Diagnosis) -> dict[int, list[str]]:

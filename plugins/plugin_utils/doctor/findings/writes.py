@@ -10,7 +10,16 @@ from ....module_utils.host.findings import Severity
 from ....module_utils.host.formatting import format_count, format_size
 from ....module_utils.host.quoting import escape_unprintable
 from ...citus.spec import Node
-from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Problem, format_duration
+from ..diagnosis import (
+    Cause,
+    Details,
+    Diagnosis,
+    DoctorFinding,
+    Explanations,
+    Problem,
+    format_duration,
+    quote_shell_argument,
+)
 from ..psql import format_psql, format_reset, format_termination, quote_identifier, quote_literal
 from . import citus_ha
 
@@ -25,6 +34,7 @@ UNUSED_SLOT_BYTES = 32 << 20
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for node, activity in case.iter_citus_activity():
         yield from _check_slots(case, node, activity)
+        yield from _check_pages(case, node, activity)
         if not activity.is_standby:
             yield from _check_archive(case, node, activity)
             yield from _check_commits(case, node, activity)
@@ -100,6 +110,26 @@ def _check_commits(case: Diagnosis, node: Node, activity: Activity) -> Iterator[
     yield case.name_suspects(finding, (each.host for each in members if each.group == node.group))
 
 
+def _check_pages(case: Diagnosis, node: Node, activity: Activity) -> Iterator[DoctorFinding]:
+    if not activity.checksum_failures:
+        return
+    target = f"-e cistern_target={quote_shell_argument(node.host)}"
+    rebuild = case.format_playbook_command("citus_rebuild", target)
+    if node.has_ha and activity.is_standby:
+        advice, fix = "The fix copies the primary's data.", rebuild
+    elif node.has_ha:
+        advice = f"The fix promotes a standby, which has its own copy of each page. Then run `{rebuild}`."
+        fix = case.format_playbook_command("citus_switchover", target)
+    elif node.backup:
+        advice = "Rebuild a damaged index, or restore the cluster. The command lists the restore points."
+        fix = case.format_playbook_command("citus_restore", f"-e cistern_target={quote_shell_argument(node.database)}")
+    else:
+        advice, fix = "Rebuild a damaged index. Without a backup, the rows of a table's damaged page are lost.", ""
+    text = f"PostgreSQL has read damaged pages: {format_count(activity.checksum_failures, 'checksum failure')}."
+    evidence = {"recovery": f"Check the disk. {advice} See docs/recovery/citus-recovery.md."}
+    yield case.make_finding("CITUS_PAGES_DAMAGED", node.host, text, evidence, fix)
+
+
 def _check_wraparound(case: Diagnosis, node: Node, activity: Activity) -> Iterator[DoctorFinding]:
     if activity.xid_age >= XID_WARNING_AGE:
         text = f"Writes stop after about {max(0, 2**31 - activity.xid_age) // 10**6} million more transactions."
@@ -146,7 +176,8 @@ def _suggest_release(case: Diagnosis, node: Node, slot: Slot, member: str) -> Ca
     stop = f"SELECT pg_terminate_backend(active_pid, 5000) FROM pg_replication_slots WHERE slot_name = {name}"
     statements = [*([stop] if slot.pid else []), f"SELECT pg_drop_replication_slot({name})", "CHECKPOINT"]
     advice = "Start or repair the consumer if you still need it. After the fix, it needs a new copy of the data."
-    return Cause({"recovery": advice}, format_psql(node, *statements, database=slot.database or "postgres"))
+    # A slot can be dropped from any database, and psql would read a name with "=" as connection options.
+    return Cause({"recovery": advice}, format_psql(node, *statements))
 
 
 def _check_archive(case: Diagnosis, node: Node, activity: Activity) -> Iterator[DoctorFinding]:

@@ -175,6 +175,16 @@ citus-archive-failing:
     have:
       db1: {citus: {activity: {archive: {files: 3, seconds: 20}}}}
 
+citus-pages-damaged:
+  fires:
+    have:
+      db1: {citus: {activity: {checksum_failures: 1}}}
+    findings: [db1 CITUS_PAGES_DAMAGED]
+    finding: {message: [1], severity: critical, fix: ''}
+  quiet:
+    have:
+      db1: {citus: {activity: {checksum_failures: 0}}}
+
 citus-xid-wraparound:
   fires:
     have:

@@ -20,7 +20,7 @@ citus-etcd-unavailable:
     findings: [db1 CITUS_ETCD_UNAVAILABLE, db2 CITUS_ETCD_UNAVAILABLE]
     finding:
       evidence: [timed out]
-      fix: journalctl --unit patroni@17-citus.service --lines 30
+      fix: "journalctl --unit patroni@17-citus.service --lines 5000 | grep -Ev 'INFO: (no action|Lock owner)' | tail --lines 30"
   quiet:
     have:
       db1: {citus: {member: {etcd_error: ''}}}
@@ -135,7 +135,7 @@ citus-patroni-unavailable:
     findings: [db4 CITUS_PATRONI_UNAVAILABLE]
     finding:
       evidence: [timed out]
-      fix: journalctl --unit patroni@17-citus.service --lines 30
+      fix: "journalctl --unit patroni@17-citus.service --lines 5000 | grep -Ev 'INFO: (no action|Lock owner)' | tail --lines 30"
   quiet:
     have:
       db3: {citus: {unit: {active: inactive}, member: {role: null, group: null, api_error: refused}}}
@@ -148,7 +148,7 @@ citus-standby-not-streaming:
     findings: [db3 CITUS_STANDBY_NOT_STREAMING, db4 CITUS_FAILOVER_UNAVAILABLE]
     finding:
       message: [db3, 1]
-      fix: journalctl --unit patroni@17-citus.service --lines 30
+      fix: "journalctl --unit patroni@17-citus.service --lines 5000 | grep -Ev 'INFO: (no action|Lock owner)' | tail --lines 30"
   quiet:
     have:
       db3: gone
