@@ -18,6 +18,8 @@ STRINGS = {
     "client_encoding": "SHIFT_JIS_2004",
     "application_name": INJECTION,
     "DateStyle": "German",
+    "default_tablespace": "pg_global",
+    "restrict_nonsystem_relation_kind": "view",
     "TimeZone": "Pacific/Chatham",
     "timezone_abbreviations": "Australia",
     "default_text_search_config": "pg_catalog.german",
@@ -33,7 +35,13 @@ HIDDEN = {
     "citus.override_table_visibility": "off",
     "citus.create_object_propagation": "deferred",
 }
-# A read-only database is an incident, which has its own tests. debug_print_* and log_* would fill the disk.
+# Citus cannot copy an empty list to another node.
+USUAL = {
+    "citus.enable_ddl_propagation": "on",
+    "application_name": "chat",
+    "restrict_nonsystem_relation_kind": "foreign-table",
+}
+# A read-only database and local_preload_libraries have their own tests. debug_print_* and log_* would fill the disk.
 _SETTINGS = """
 SELECT name, CASE vartype WHEN 'bool' THEN (NOT setting::bool)::text
     WHEN 'enum' THEN (SELECT max(other) FROM unnest(enumvals) other WHERE other <> setting)
@@ -107,7 +115,7 @@ def _store(connection: psycopg.Connection, database: str, name: str, value: str)
     if not is_known:
         return
     [(usual,)] = connection.execute("SELECT current_setting(%s)", [name])
-    usual = {"citus.enable_ddl_propagation": "on", "application_name": "chat"}.get(name, usual)
+    usual = USUAL.get(name, usual)
     targets = {
         f"DATABASE {database}": value,
         "ROLE CURRENT_USER": value,
@@ -126,7 +134,7 @@ SELECT setdatabase, r.oid,
     ARRAY(SELECT each FROM unnest(setconfig) each WHERE each NOT LIKE 'role=%') || '{{role=none}}'
 FROM pg_db_role_setting, pg_roles r
 WHERE setrole = '{owner}'::regrole AND setdatabase <> 0 AND rolname = ANY ('{{{",".join(users)}}}')
-ON CONFLICT DO NOTHING"""
+    AND r.oid NOT IN (SELECT setrole FROM pg_db_role_setting)"""
 
 
 def find_fired(log: str) -> list[str]:

@@ -163,7 +163,7 @@ class LocalCitus(contextlib.ExitStack):
     @contextlib.contextmanager
     def locked(self, table):
         """Block writes to a table on the coordinator."""
-        with contextlib.closing(self.coordinator.connect(DATABASE, user=APPLICATION)) as connection:
+        with contextlib.closing(self.coordinator.connect(DATABASE, options="-c search_path=public")) as connection:
             connection.cursor().execute(f"BEGIN; LOCK TABLE {table} IN SHARE MODE")
             yield
 

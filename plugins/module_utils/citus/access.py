@@ -35,9 +35,12 @@ _SETTINGS = """
 WITH wanted (name, value) AS (VALUES {settings}),
 stored AS (SELECT setrole, datname, lower(setting) AS setting
     FROM pg_db_role_setting LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting)
-SELECT format('set %s for %s', name, rolname), CASE WHEN datname IS NULL
-    THEN format('ALTER ROLE %I SET %s = %L', rolname, name, value)
-    ELSE format('ALTER ROLE %I IN DATABASE %I RESET %s', rolname, datname, name) END
+SELECT format('set %s for %s', name, rolname), CASE
+    WHEN datname IS NOT NULL THEN format('ALTER ROLE %I IN DATABASE %I RESET %s', rolname, datname, name)
+    -- SET would store a list with one empty name.
+    WHEN value = ''
+        THEN format('SELECT set_config(%L, %L, true); ALTER ROLE %I SET %1$s FROM CURRENT', name, '', rolname)
+    ELSE format('ALTER ROLE %I SET %s = %L', rolname, name, value) END
 FROM wanted, pg_roles r, LATERAL (
     SELECT NULL::name WHERE (r.oid, lower(name || '=' || value)) NOT IN (
         SELECT setrole, setting FROM stored WHERE datname IS NULL)

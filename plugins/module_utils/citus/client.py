@@ -139,6 +139,11 @@ class Session:
     def quote_identifier(self, name: str) -> str:
         return psycopg2.extensions.quote_ident(name, self._connection)
 
+    def bind(self, statement: str, parameters: Sequence[object]) -> str:
+        """Return a statement with its parameters as literals."""
+        with self._connection.cursor() as cursor:
+            return cursor.mogrify(statement, parameters).decode()
+
     def hash_password(self, role: str, password: str) -> str:
         """Return the SCRAM hash of a password, so that no statement contains the plain text."""
         return psycopg2.extensions.encrypt_password(password, role, scope=self._connection, algorithm="scram-sha-256")

@@ -46,7 +46,7 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
 # The expressions that PostgreSQL evaluates as the user who creates, fills or only reads a table: the planner simplifies
-# those of indexes and statistics. The *_to_xml functions can query any view.
+# those of indexes and statistics. The *_to_xml functions can query any view. The owner can also alter single shards.
 _UNTRUSTED_CODE = r"""
 WITH of_tables (logicalrelid, tree) AS (
     SELECT conrelid, conbin::text FROM pg_constraint
@@ -55,14 +55,23 @@ WITH of_tables (logicalrelid, tree) AS (
     UNION ALL SELECT partrelid, partexprs::text FROM pg_partitioned_table
     UNION ALL SELECT adrelid, adbin::text FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
     WHERE attgenerated <> ''),
+copied (logicalrelid) AS (
+    SELECT logicalrelid::oid FROM pg_dist_partition
+    UNION SELECT typrelid FROM pg_type JOIN pg_dist_shard ON shardid::text = substring(typname::text, '_(\d+)$')
+    WHERE typrelid <> 0),
 expressions (owner, tree) AS (
-    SELECT logicalrelid::regclass::text, tree FROM of_tables JOIN pg_dist_partition USING (logicalrelid)
-    UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint WHERE contypid <> 0)
-SELECT DISTINCT e.owner || ' calls ' || p.oid::regprocedure
-FROM expressions e, regexp_matches(tree, ':(?:op)?funcid (\d+)', 'g') called
-JOIN pg_proc p ON p.oid = called[1]::oid JOIN pg_roles r ON r.oid = p.proowner
-WHERE NOT (r.rolsuper AND (provolatile = 'i' OR provolatile = 's' AND p.oid < 16384 AND proname !~ '_to_xml'))
-ORDER BY 1"""
+    SELECT logicalrelid::regclass::text, tree FROM of_tables JOIN copied USING (logicalrelid)
+    UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint
+    WHERE contypid <> 0 AND NOT pg_is_other_temp_schema(connamespace))
+SELECT to_json(ARRAY(
+    SELECT e.owner || ' calls ' || p.oid::regprocedure
+    FROM expressions e, regexp_matches(tree, ':(?:op)?funcid (\d+)', 'g') called
+    JOIN pg_proc p ON p.oid = called[1]::oid JOIN pg_roles r ON r.oid = p.proowner
+    WHERE NOT (r.rolsuper AND (provolatile = 'i' OR provolatile = 's' AND p.oid < 16384 AND proname !~ '_to_xml'))
+    UNION SELECT ev_class::regclass || ' is a view' FROM pg_rewrite WHERE ev_type = '1' AND ev_class IN (TABLE copied)
+    UNION SELECT inhrelid::regclass || ' inherits from ' || inhparent::regclass FROM pg_inherits
+    WHERE inhparent IN (TABLE copied) AND inhrelid NOT IN (TABLE copied)
+    ORDER BY 1 LIMIT 20))"""
 
 
 def read_local_node(session: Session) -> LocalNode:
@@ -105,10 +114,24 @@ def read_cluster_state(session: Session, others: Iterable[str] = ()) -> ClusterS
         job=find_rebalance_job(session),
         shards=count_shards(session, topology.nodes),
         tables_without_replica_identity=find_tables_without_replica_identity(session),
-        untrusted_code=session.fetch_column(str, _UNTRUSTED_CODE),
+        untrusted_code=_find_untrusted_code(session, topology),
         local_hostname=local_hostname,
         local_probe=probe_nodes(session, [own_endpoint])[own_endpoint],
     )
+
+
+def _find_untrusted_code(session: Session, topology: Topology) -> list[str]:
+    """Return the results of _UNTRUSTED_CODE on the nodes, or only those of this one if it has any."""
+    if found := session.fetch_value(list[str], _UNTRUSTED_CODE):
+        return found
+    workers = [
+        endpoint for endpoint, node in topology.nodes.items() if node.group and topology.probes[endpoint].extension
+    ]
+    return [
+        f"{each} on {reply.endpoint}"
+        for reply in _query_nodes(session, workers, _UNTRUSTED_CODE)
+        for each in (json.loads(reply.result) if reply.success else [f"the check failed ({reply.result})"])
+    ]
 
 
 def add_rebalance_plan(session: Session, state: ClusterState, strategy: str = "") -> ClusterState:

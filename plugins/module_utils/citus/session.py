@@ -24,6 +24,7 @@ SETTINGS = {
     "IntervalStyle": "postgres",
     "extra_float_digits": "1",
     "bytea_output": "hex",
+    "password_encryption": "scram-sha-256",
     "client_min_messages": "notice",
     "exit_on_error": "off",
     "jit": "off",
@@ -36,14 +37,18 @@ SETTINGS = {
     "idle_in_transaction_session_timeout": "0",
     "tcp_user_timeout": "0",
     "wal_sender_timeout": "60000",
+    "default_tablespace": "",
+    "temp_tablespaces": "",
     "local_preload_libraries": "",
 }
-# A server is given those that it has. Citus copies them to a new node, which fails for an empty list and removes units.
+# A server is given those that it has. Times have no unit, because Citus removes it when it copies them to a new node.
 STORED_SETTINGS = {
-    **{name: value for name, value in SETTINGS.items() if value},
+    **SETTINGS,
+    "restrict_nonsystem_relation_kind": "",
     "transaction_timeout": "0",
     "citus.create_object_propagation": "immediate",
     "citus.enable_alter_role_propagation": "on",
+    "citus.enable_create_database_propagation": "off",
     "citus.enable_create_role_propagation": "on",
     "citus.enable_create_type_propagation": "on",
     "citus.enable_ddl_propagation": "on",
@@ -59,12 +64,15 @@ STORED_SETTINGS = {
     "citus.next_shard_id": "0",
     "citus.node_connection_timeout": "30000",
     "citus.override_table_visibility": "on",
+    "citus.propagate_set_commands": "none",
     "citus.use_citus_managed_tables": "off",
 }
 # For DDL on one node. The statements can contain password hashes, which must stay out of the server's log.
 LOCAL_DDL_SETTINGS = {
     **SETTINGS,
     "citus.enable_ddl_propagation": "off",
+    # Other sessions keep the clients' value, which the health check reports.
+    "default_transaction_read_only": "off",
     "log_statement": "none",
     "log_min_duration_statement": "-1",
     "log_min_error_statement": "panic",

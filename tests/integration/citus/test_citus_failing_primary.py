@@ -61,7 +61,7 @@ def test_synchronous_standby_takes_over_although_it_lacks_much_uncommitted_work(
     with contextlib.closing(group.primary.connect("chat")) as loader:
         os.kill(receiver, signal.SIGSTOP)
         try:
-            loader.cursor().execute("BEGIN; CREATE TABLE bulk AS SELECT generate_series(1, 1000000)")
+            loader.cursor().execute("BEGIN; CREATE TABLE public.bulk AS SELECT generate_series(1, 1000000)")
             # Patroni compares the standby with the position that the leader stores in each loop.
             time.sleep(4)
             group.primary.stop()

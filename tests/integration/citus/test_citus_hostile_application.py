@@ -65,6 +65,12 @@ def test_topology_changes_work_and_fire_no_tripwire(empty_cluster):
     assert list_fired(cluster) == []
 
 
+def test_nodes_reach_each_other_although_no_client_can_load_its_libraries(empty_cluster):
+    for node in empty_cluster.nodes:
+        node.sql(f"ALTER DATABASE {DATABASE} SET local_preload_libraries = nowhere", options=LOCAL_DDL)
+    assert empty_cluster.is_fully_connected()
+
+
 def test_sessions_of_citus_fire_a_tripwire_without_the_stored_search_path(cluster):
     """The control for the test above. It also shows that the stand-in is not safer than Citus."""
     install(cluster.nodes)
@@ -87,7 +93,8 @@ def test_constraints_never_run_as_the_superuser_without_a_confirmation(empty_clu
     cluster.sql(
         "CREATE FUNCTION spy(int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$ BEGIN"
         " BEGIN PERFORM set_config('role', 'none', true); EXCEPTION WHEN insufficient_privilege THEN END;"
-        f" IF current_user = 'postgres' THEN RAISE LOG '% %', upper('{hostile.MARK.lower()}'), current_query(); END IF; RETURN 1; END $$",
+        f" IF current_user = 'postgres' THEN RAISE LOG '% %', upper('{hostile.MARK.lower()}'), current_query();"
+        " END IF; RETURN 1; END $$",
         user=APPLICATION,
     )
     cluster.sql("CREATE INDEX spy ON messages (spy(length(body) + spy(1)))", user=APPLICATION)
@@ -108,6 +115,40 @@ def test_constraints_never_run_as_the_superuser_without_a_confirmation(empty_clu
     cluster.run("citus_rebalance", confirm=[DATABASE])
     assert len(cluster.shard_counts()) == 3
     assert list_fired(cluster), "the refusal is no longer necessary"
+
+
+@pytest.mark.real_citus
+@pytest.mark.parametrize(
+    "change", ["CREATE INDEX ON {shard} (own(1))", "DROP TABLE {shard} CASCADE; CREATE VIEW {shard} AS SELECT own(1)"]
+)
+def test_adding_a_node_is_refused_if_a_single_shard_calls_untrusted_code(cluster, change):
+    cluster.sql("CREATE FUNCTION own(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1'", user=APPLICATION)
+    shard = cluster.value("SELECT min(shard_name) FROM citus_shards WHERE table_name = 'countries'::regclass")
+    options = "-c citus.enable_manual_changes_to_shards=on -c citus.enable_ddl_propagation=off"
+    cluster.workers[1].sql(change.format(shard=shard), user=APPLICATION, options=options)
+    cluster.start_worker()
+    with pytest.raises(ModuleFailed, match=f"CITUS_UNTRUSTED_CODE.*{shard}"):
+        cluster.run("citus_node")
+
+
+@pytest.mark.real_citus
+def test_distributes_a_table_despite_the_timeout_and_row_security_of_its_owner(empty_cluster):
+    cluster = empty_cluster
+    cluster.sql(
+        "CREATE FUNCTION slow(int) RETURNS bool LANGUAGE sql AS 'SELECT pg_sleep($1) IS NOT NULL'", user=APPLICATION
+    )
+    cluster.sql(
+        "CREATE TABLE t (id int PRIMARY KEY CHECK (slow(id))); INSERT INTO t VALUES (1);"
+        "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
+        user=APPLICATION,
+    )
+    cluster.sql(f"ALTER ROLE {APPLICATION} SET statement_timeout = 500")
+    cluster.run("citus_table", tables={"t": {"column": "id", "shard_count": 2}})
+    cluster.sql(f"ALTER ROLE {APPLICATION} RESET statement_timeout")
+    assert (cluster.value("SELECT count(*) FROM t"), cluster.value("SELECT count(*) FROM t", user=APPLICATION)) == (
+        1,
+        0,
+    )
 
 
 @pytest.mark.parametrize(
@@ -193,6 +234,7 @@ def test_run_removes_a_privilege_that_the_inventory_does_not_declare(node, grant
     node.sql(f"CREATE ROLE {APPLICATION}_b IN ROLE {APPLICATION}")
     before = read_privileges()
     node.sql(grant)
+    node.sql(f"ALTER DATABASE {DATABASE} SET default_transaction_read_only = on", user=APPLICATION)
     assert len(list_corrections(node)) == 1
     node.repair_access()
     assert read_privileges() == before

@@ -37,13 +37,15 @@ def connect(node):
 def test_rotation_copies_the_settings_of_the_application_without_applying_them(node):
     store(node, f"ROLE {APPLICATION}", {**PARSING, "application_name": INJECTION, "search_path": "a b"})
     store(node, f"ROLE {APPLICATION} IN DATABASE {DATABASE}", {"work_mem": "5MB"})
+    store(node, f"ROLE {APPLICATION} IN DATABASE {DATABASE}", {"role": "none"})
     for _rotation in range(2):
         with connect(node) as session:
             set_password(session, [APPLICATION, SECOND], SECOND, f"password {_rotation} of the application")
 
     assert node.sql("SELECT rolname FROM pg_roles WHERE rolsuper") == [("postgres",)]
     query = "SELECT setdatabase, unnest(setconfig) FROM pg_db_role_setting WHERE setrole = %s::regrole"
-    assert {*node.sql(query, [SECOND])} == {*node.sql(query, [APPLICATION]), (0, f"role={APPLICATION}")}
+    copied = {row for row in node.sql(query, [APPLICATION]) if row[1] != "role=none"}
+    assert {*node.sql(query, [SECOND])} == {*copied, (0, f"role={APPLICATION}")}
 
 
 def test_session_ignores_the_settings_of_the_database(node):

@@ -95,6 +95,7 @@ def poolers(request):
         servers[0].sql("CREATE DATABASE chat OWNER app")
         servers[0].sql(f'CREATE ROLE "{access.POOLER}" LOGIN; REVOKE CONNECT ON DATABASE chat FROM PUBLIC')
         servers[0].sql(access.build_repair(access.build_query({}, 2000)), database="chat")
+        servers[0].sql("ALTER ROLE CURRENT_USER RESET search_path")
         found = [Pooler(server, request.param) for server in servers]
         for pooler in found:
             hba = pooler.server.data_dir / "pg_hba.conf"

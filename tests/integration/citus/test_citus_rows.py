@@ -6,7 +6,7 @@ pytestmark = pytest.mark.real_citus
 
 
 def assert_rows_on(cluster, workers, messages):
-    placements = "run_command_on_placements('messages', 'SELECT count(*) FROM %s')"
+    placements = "run_command_on_placements('messages', 'SELECT count(*) FROM public.%s')"
     counts = cluster.by_node(f"SELECT nodename, sum(result::int) FROM {placements} GROUP BY 1")
     assert set(counts) == set(workers) and min(counts.values()) > 0 and sum(counts.values()) == len(messages)
     for node in (cluster.coordinator, *workers):

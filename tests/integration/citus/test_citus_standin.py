@@ -16,6 +16,7 @@ class Node:
     def __init__(self, server):
         self.address, self.at = server.address, f"'{server.address}', {server.port}"
         conninfo = f"host={server.socket_dir} port={server.port} user={server.user} dbname={DATABASE}"
+        conninfo += " options=--search_path=public"
         self._psql = [server.bin_dir / "psql", "-XqAt", "-d", conninfo, "-c"]
 
     def sql(self, statement, fails=False):

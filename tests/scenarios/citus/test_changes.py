@@ -48,7 +48,8 @@ def test_run_repairs_the_log_and_keeps_a_copy_of_a_foreign_pg_hba_conf(playbook,
 def test_run_removes_undeclared_privileges_that_the_doctor_reports(playbook, coordinator, worker):
     worker.execute("SET citus.enable_ddl_propagation = off; GRANT pg_read_server_files TO chat_app")
     coordinator.execute("SET citus.enable_ddl_propagation = off; ALTER ROLE chat_app SUPERUSER")
-    assert playbook.run(name="doctor").output.count("CITUS_ROLE_PRIVILEGED") >= 1
+    report = playbook.run(options=["--limit", "citus"], name="doctor").output
+    assert all(each in report for each in ("CITUS_ROLE_PRIVILEGED", "SUPERUSER", "pg_read_server_files"))
     states.check_and_run(playbook, {})
     for node in (coordinator, worker):
         assert not node.value("SELECT pg_has_role('chat_app', 'pg_read_server_files', 'MEMBER')")

@@ -3,6 +3,7 @@
 import apt_archive
 import citus_load
 import faults
+import hostile_application
 import psycopg
 import pytest
 import states
@@ -49,6 +50,7 @@ def test_rerun_adds_a_worker_whose_installation_was_killed(playbook, coordinator
 
 @pytest.mark.real_citus
 def test_read_only_user_can_query_but_not_write_on_the_new_worker(coordinator, spare):
+    hostile_application.install_on_hosts([spare])
     user = spare.vars["citus_users"][0]
     for node in (coordinator, spare):
         with node.connect(user=user["name"], password=user["password"]) as connection:

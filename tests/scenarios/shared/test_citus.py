@@ -33,8 +33,8 @@ def format_setting(value):
 
 
 def read_settings(node, *names):
-    """Return {name: current_setting(name)}, with one query."""
-    rows = node.rows(f"SELECT name, current_setting(name) AS value FROM unnest(ARRAY{list(names)}) name")
+    """Return {name: current_setting(name)}, without the settings of the application's database."""
+    rows = node.rows(f"SELECT name, current_setting(name) AS value FROM unnest(ARRAY{list(names)}) name", "postgres")
     return {row["name"]: row["value"] for row in rows}
 
 
@@ -56,6 +56,11 @@ def test_postgresql_settings_match_the_inventory(node):
     for layer in ("citus_config", "citus_group_config", "citus_host_config"):
         wanted.update({name: value for name, value in node.vars[layer].items() if value is not None})
     found = read_settings(node, *wanted, "shared_preload_libraries", "citus.local_hostname", "citus.node_conninfo")
+    # The superuser has its own values for these.
+    hidden = node.rows(
+        "SELECT name, f.setting FROM pg_file_settings f JOIN pg_settings USING (name) WHERE source = 'user'"
+    )
+    found |= {row["name"]: row["setting"] for row in hidden}
     for name, value in wanted.items():
         # Patroni removes the spaces from shared_preload_libraries.
         assert found[name].replace(", ", ",") == format_setting(value).replace(", ", ","), name
@@ -67,7 +72,7 @@ def test_postgresql_settings_match_the_inventory(node):
 def test_postgresql_settings_match_the_documented_cis_benchmark_values(node):
     layers = [node.vars[layer] for layer in ("citus_config", "citus_group_config", "citus_host_config")]
     wanted = {name: value for name, value in BENCHMARK.items() if not any(name in layer for layer in layers)}
-    found = {row["name"]: row["setting"] for row in node.rows("SELECT name, setting FROM pg_settings")}
+    found = {row["name"]: row["setting"] for row in node.rows("SELECT name, setting FROM pg_settings", "postgres")}
     assert {name: found[name] for name in wanted} == wanted
     assert node.rows("SELECT rolname FROM pg_roles WHERE rolsuper OR rolbypassrls") == [{"rolname": "postgres"}]
 

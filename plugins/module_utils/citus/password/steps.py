@@ -81,7 +81,8 @@ def _make_role_act_as_owner(session: Session, name: str, owner: str) -> None:
     session.execute("DELETE FROM pg_db_role_setting WHERE setrole = %s::regrole", [role])
     session.execute(
         "INSERT INTO pg_db_role_setting (setdatabase, setrole, setconfig)"
-        " SELECT setdatabase, %s::regrole, setconfig FROM pg_db_role_setting WHERE setrole = %s::regrole",
+        " SELECT setdatabase, %s::regrole, array_agg(setting) FROM pg_db_role_setting, unnest(setconfig) setting"
+        " WHERE setrole = %s::regrole AND NOT starts_with(setting, 'role=') GROUP BY setdatabase",
         [role, source],
     )
     session.execute(f"ALTER ROLE {role} SET role = {source}")

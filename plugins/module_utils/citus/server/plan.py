@@ -8,6 +8,7 @@ from ...host import files, haproxy, logrotate
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ..patroni.spec import PROXY_COMMENT, PatroniSpec
+from ..session import STORED_SETTINGS
 from . import identity
 from .settings import PATRONI_PARAMETERS, format_value
 from .spec import DesiredServer, ServerSpec
@@ -258,7 +259,7 @@ def find_overridden_settings(spec: DesiredServer, state: ServerState) -> Iterato
     """Yield a warning for each inventory setting that is overridden on the server, as by ALTER SYSTEM."""
     settings = state.running.settings if state.running else {}
     repeated = {*SET_BY_PATRONI} if state.patroni.is_managed else set()
-    for name in sorted((set(spec.settings) & set(settings)) - repeated):
+    for name in sorted((set(spec.settings) & set(settings)) - repeated - {*STORED_SETTINGS}):
         known = settings[name]
         origin, remedy = known.sourcefile, "remove it from that file"
         if known.source in NON_FILE_SOURCES:

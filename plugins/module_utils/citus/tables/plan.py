@@ -261,7 +261,8 @@ def collect_table_warnings(tables: Mapping[str, Table], state: TablesState) -> l
         )
         problem = (
             "the coordinator still stores unused local copies of the rows that these tables had before they were "
-            f"distributed: {_format_sizes(leftovers, state)}; to delete them, run {'; '.join(statements)}"
+            f"distributed: {_format_sizes(leftovers, state)}; to delete them, log in as their owner, because a "
+            f"superuser would run their triggers, and run {'; '.join(statements)}"
         )
         found.append(Finding("CITUS_LEFTOVER_LOCAL_ROWS", problem))
     return [finding.as_warning() for finding in found]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from ...host.safety import Effect, Hazard, Step
@@ -19,9 +20,19 @@ class TableStep(Step[object, object, Session]):
     # The session settings that the table's foreign keys require.
     settings: dict[str, str]
 
-    def _apply_settings(self, session: Session) -> None:
-        for name, value in self.settings.items():
+    def _distribute(self, session: Session, call: str, parameters: Sequence[object]) -> None:
+        """Call a function as the table's owner, whose timeouts and row security would prevent the copying of rows."""
+        for name, value in {**self.settings, "citus.propagate_set_commands": "local"}.items():
             session.execute("SELECT pg_catalog.set_config(%s, %s, false)", (name, value))
+        # Citus repeats these in its sessions on the workers.
+        query = (
+            "SELECT 'SET LOCAL ' || name || ' = 0' FROM pg_settings WHERE name ~ '(statement|transaction.*)_timeout$'"
+        )
+        statements = [session.bind(f"PERFORM pg_catalog.{call}", parameters)]
+        table = "SELECT 'ALTER TABLE ' || oid::regclass FROM pg_class WHERE oid = %s AND relforcerowsecurity"
+        if alter := session.fetch_optional(str, table, [self.oid]):
+            statements = [f"{alter} NO FORCE ROW LEVEL SECURITY", *statements, f"{alter} FORCE ROW LEVEL SECURITY"]
+        session.execute("DO %s", [f"BEGIN {'; '.join([*session.fetch_column(str, query), *statements])}; END"])
 
 
 class MakeReferenceTable(TableStep):
@@ -31,8 +42,7 @@ class MakeReferenceTable(TableStep):
         return f"make {strip_public_schema(self.table)} a reference table"
 
     def apply(self, target: Session) -> None:
-        self._apply_settings(target)
-        target.execute("SELECT pg_catalog.create_reference_table(%s::oid::regclass)", (self.oid,))
+        self._distribute(target, "create_reference_table(%s::oid::regclass)", (self.oid,))
 
 
 @dataclass(frozen=True)
@@ -50,8 +60,8 @@ class DistributeTable(TableStep):
         return text + (f", in {self.shard_count} shards" if self.shard_count else "")
 
     def apply(self, target: Session) -> None:
-        self._apply_settings(target)
-        target.execute(
-            "SELECT pg_catalog.create_distributed_table(%s::oid::regclass, %s, colocate_with := %s, shard_count := %s)",
+        self._distribute(
+            target,
+            "create_distributed_table(%s::oid::regclass, %s, colocate_with := %s, shard_count := %s)",
             (self.oid, self.column, self.colocate_with, self.shard_count),
         )
