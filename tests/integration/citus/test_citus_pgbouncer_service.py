@@ -93,7 +93,7 @@ def poolers(request):
         servers[0].sql("CREATE ROLE app LOGIN PASSWORD 'one'; CREATE ROLE other LOGIN PASSWORD 'one'")
         servers[0].sql("CREATE ROLE app_b LOGIN IN ROLE app; ALTER ROLE app_b SET role = app")
         servers[0].sql("CREATE DATABASE chat OWNER app")
-        servers[0].sql(f'CREATE ROLE "{access.POOLER}" LOGIN; REVOKE CONNECT ON DATABASE chat FROM PUBLIC')
+        servers[0].sql(f'CREATE ROLE "{access.POOLER}" LOGIN')
         servers[0].sql(access.build_repair(access.build_query({}, 2000)), database="chat")
         servers[0].sql("ALTER ROLE CURRENT_USER RESET search_path")
         found = [Pooler(server, request.param) for server in servers]
@@ -254,3 +254,12 @@ def test_dump_leaves_no_settings_to_the_application_and_works_on_the_direct_port
         assert query(connection, "SHOW row_security") == "on"
     direct = f"{url}&host={server.socket_dir}&port={server.port}"
     assert "FROM public.notes" in subprocess.check_output([*dump, direct], text=True, timeout=120)
+
+
+def test_login_query_needs_no_superuser_and_no_privilege_of_public(poolers):
+    server = poolers[0].server
+    server.sql("REVOKE CONNECT ON DATABASE chat FROM PUBLIC; ALTER DATABASE chat SET role = app")
+    server.sql(access.build_repair(access.build_query({}, 2000)), database="chat")
+    assert is_accepted(poolers[0])
+    query = "SELECT usename, usesuper FROM pg_stat_activity JOIN pg_user USING (usename) WHERE datname = 'chat'"
+    assert {*server.sql(query)} == {("app", False), (access.POOLER, False)}
