@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import json
+import re
 import time
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -46,7 +47,8 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
 # The expressions that PostgreSQL evaluates as the user who creates, fills or only reads a table: the planner simplifies
-# those of indexes and statistics. The *_to_xml functions can query any view. The owner can also alter single shards.
+# those of indexes and statistics. The *_to_xml functions can query any view. The owner can also alter single shards,
+# and a worker's list of them.
 _UNTRUSTED_CODE = r"""
 WITH of_tables (logicalrelid, tree) AS (
     SELECT conrelid, conbin::text FROM pg_constraint
@@ -57,12 +59,12 @@ WITH of_tables (logicalrelid, tree) AS (
     WHERE attgenerated <> ''),
 copied (logicalrelid) AS (
     SELECT logicalrelid::oid FROM pg_dist_partition
-    UNION SELECT typrelid FROM pg_type JOIN pg_dist_shard ON shardid::text = substring(typname::text, '_(\d+)$')
-    WHERE typrelid <> 0),
+    UNION SELECT typrelid FROM pg_type WHERE typname ~ '_\d+$' AND NOT pg_is_other_temp_schema(typnamespace)),
 expressions (owner, tree) AS (
     SELECT logicalrelid::regclass::text, tree FROM of_tables JOIN copied USING (logicalrelid)
-    UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint
-    WHERE contypid <> 0 AND NOT pg_is_other_temp_schema(connamespace))
+    UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint JOIN pg_type t ON t.oid = contypid
+    WHERE NOT pg_is_other_temp_schema(connamespace)
+        OR pg_has_role(typowner, (SELECT datdba FROM pg_database WHERE datname = current_database()), 'MEMBER'))
 SELECT to_json(ARRAY(
     SELECT e.owner || ' calls ' || p.oid::regprocedure
     FROM expressions e, regexp_matches(tree, ':(?:op)?funcid (\d+)', 'g') called
@@ -71,7 +73,7 @@ SELECT to_json(ARRAY(
     UNION SELECT ev_class::regclass || ' is a view' FROM pg_rewrite WHERE ev_type = '1' AND ev_class IN (TABLE copied)
     UNION SELECT inhrelid::regclass || ' inherits from ' || inhparent::regclass FROM pg_inherits
     WHERE inhparent IN (TABLE copied) AND inhrelid NOT IN (TABLE copied)
-    ORDER BY 1 LIMIT 20))"""
+    ORDER BY 1))"""
 
 
 def read_local_node(session: Session) -> LocalNode:
@@ -121,12 +123,12 @@ def read_cluster_state(session: Session, others: Iterable[str] = ()) -> ClusterS
 
 
 def _find_untrusted_code(session: Session, topology: Topology) -> list[str]:
-    """Return the results of _UNTRUSTED_CODE on the nodes, or only those of this one if it has any."""
-    if found := session.fetch_value(list[str], _UNTRUSTED_CODE):
-        return found
-    workers = [
-        endpoint for endpoint, node in topology.nodes.items() if node.group and topology.probes[endpoint].extension
-    ]
+    """Return the results of _UNTRUSTED_CODE on all nodes. Shards have the name of their table."""
+    found = session.fetch_value(list[str], _UNTRUSTED_CODE)
+    workers = [name for name, node in topology.nodes.items() if node.group and topology.probes[name].extension]
+    for reply in _query_nodes(session, workers, _UNTRUSTED_CODE):
+        found += json.loads(reply.result) if reply.success else [f"{reply.endpoint} was not checked: {reply.result}"]
+    return sorted({re.sub(r"_\d{6,}\b", "", each, count=1) for each in found})
     return [
         f"{each} on {reply.endpoint}"
         for reply in _query_nodes(session, workers, _UNTRUSTED_CODE)

@@ -119,15 +119,21 @@ def test_constraints_never_run_as_the_superuser_without_a_confirmation(empty_clu
 
 @pytest.mark.real_citus
 @pytest.mark.parametrize(
-    "change", ["CREATE INDEX ON {shard} (own(1))", "DROP TABLE {shard} CASCADE; CREATE VIEW {shard} AS SELECT own(1)"]
+    "change",
+    [
+        "CREATE INDEX ON {shard} (own(1))",
+        "CREATE INDEX ON {shard} (own(1)); SELECT citus_internal.delete_shard_metadata(right('{shard}', 6)::bigint)",
+        "DROP TABLE {shard} CASCADE; CREATE VIEW {shard} AS SELECT own(1)",
+    ],
 )
 def test_adding_a_node_is_refused_if_a_single_shard_calls_untrusted_code(cluster, change):
     cluster.sql("CREATE FUNCTION own(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1'", user=APPLICATION)
     shard = cluster.value("SELECT min(shard_name) FROM citus_shards WHERE table_name = 'countries'::regclass")
     options = "-c citus.enable_manual_changes_to_shards=on -c citus.enable_ddl_propagation=off"
-    cluster.workers[1].sql(change.format(shard=shard), user=APPLICATION, options=options)
+    name = "citus_internal gpid=10000000001"
+    cluster.workers[1].sql(change.format(shard=shard), user=APPLICATION, options=options, application_name=name)
     cluster.start_worker()
-    with pytest.raises(ModuleFailed, match=f"CITUS_UNTRUSTED_CODE.*{shard}"):
+    with pytest.raises(ModuleFailed, match=r"CITUS_UNTRUSTED_CODE.*countries"):
         cluster.run("citus_node")
 
 
@@ -138,7 +144,9 @@ def test_distributes_a_table_despite_the_timeout_and_row_security_of_its_owner(e
         "CREATE FUNCTION slow(int) RETURNS bool LANGUAGE sql AS 'SELECT pg_sleep($1) IS NOT NULL'", user=APPLICATION
     )
     cluster.sql(
-        "CREATE TABLE t (id int PRIMARY KEY CHECK (slow(id))); INSERT INTO t VALUES (1);"
+        "CREATE TABLE t (id int PRIMARY KEY CHECK (slow(id))) PARTITION BY RANGE (id);"
+        "CREATE TABLE part PARTITION OF t DEFAULT; INSERT INTO t VALUES (1);"
+        "ALTER TABLE part ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;"
         "ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
         user=APPLICATION,
     )
@@ -175,6 +183,16 @@ def test_adding_a_node_is_refused_if_a_table_calls_untrusted_code(template, defi
             with pytest.raises(ModuleFailed, match="CITUS_UNTRUSTED_CODE"):
                 cluster.run("citus_node", check=True)
         assert cluster.run("citus_node", check=True, confirm=[DATABASE] if is_refused else [])["changed"]
+
+
+@pytest.mark.parametrize(("user", "is_refused"), [(APPLICATION, True), ("reader", False)])
+def test_temporary_domain_counts_only_if_the_owner_can_use_it(cluster, user, is_refused):
+    cluster.sql("CREATE ROLE reader LOGIN")
+    cluster.start_worker()
+    with psycopg.connect(**cluster.coordinator.application_options() | {"user": user}) as connection:
+        connection.execute("SET citus.enable_ddl_propagation = off; CREATE DOMAIN pg_temp.d int CHECK (random() < 2)")
+        with pytest.raises(ModuleFailed, match="CITUS_UNTRUSTED_CODE") if is_refused else contextlib.nullcontext():
+            cluster.run("citus_node", check=True)
 
 
 def find_extension_errors(node, name):

@@ -28,3 +28,15 @@ def test_other_users_cannot_read_repository_secrets(cluster, user):
     for node in cluster.values():
         output = faults.run_on_host(node, f"runuser -u {user} -- cat /etc/pgbackrest/cistern-citus.conf 2>&1 || true")
         assert "Permission denied" in output
+
+
+def test_run_reports_an_emptied_repository_and_a_backup_repairs_it(playbook, cluster, coordinator):
+    coordinator.run(f"rm -r {coordinator.vars['citus_backup']['repository']['path']}/*")
+    for node in cluster.values():
+        node.execute("SELECT pg_create_restore_point('emptied'), pg_switch_wal()")
+        wait_for(
+            lambda node=node: node.value("SELECT last_failed_time > last_archived_time FROM pg_stat_archiver"), 120
+        )
+    assert "CITUS_ARCHIVE_FAILING" in playbook.run().output
+    assert "BACKUP_STANZA_RECREATED" in playbook.run({"cistern_target": "chat"}, name="citus_backup").output
+    assert "CITUS_ARCHIVE_FAILING" not in playbook.run().output

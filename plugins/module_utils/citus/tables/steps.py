@@ -9,6 +9,9 @@ from ...host.safety import Effect, Hazard, Step
 from ..client import Session
 from ..spec import strip_public_schema
 
+_FORCED_ROW_SECURITY = """SELECT oid::regclass::text FROM pg_class
+WHERE relforcerowsecurity AND (oid = %s OR oid IN (SELECT relid FROM pg_partition_tree(%s)))"""
+
 
 @dataclass(frozen=True)
 class TableStep(Step[object, object, Session]):
@@ -29,9 +32,9 @@ class TableStep(Step[object, object, Session]):
             "SELECT 'SET LOCAL ' || name || ' = 0' FROM pg_settings WHERE name ~ '(statement|transaction.*)_timeout$'"
         )
         statements = [session.bind(f"PERFORM pg_catalog.{call}", parameters)]
-        table = "SELECT 'ALTER TABLE ' || oid::regclass FROM pg_class WHERE oid = %s AND relforcerowsecurity"
-        if alter := session.fetch_optional(str, table, [self.oid]):
-            statements = [f"{alter} NO FORCE ROW LEVEL SECURITY", *statements, f"{alter} FORCE ROW LEVEL SECURITY"]
+        for table in session.fetch_column(str, _FORCED_ROW_SECURITY, [self.oid] * 2):
+            statements.insert(0, f"ALTER TABLE {table} NO FORCE ROW LEVEL SECURITY")
+            statements.append(f"ALTER TABLE {table} FORCE ROW LEVEL SECURITY")
         session.execute("DO %s", [f"BEGIN {'; '.join([*session.fetch_column(str, query), *statements])}; END"])
 
 
