@@ -54,9 +54,8 @@ def refuse_new_sessions(member):
     eventually(is_refused)
 
 
-def test_synchronous_standby_takes_over_although_it_lacks_much_uncommitted_work(group):
-    group.start()
-    commit_rows(group.primary)
+def kill_primary_during_bulk_load(group):
+    """The standby has every commit, but lacks many megabytes of WAL."""
     receiver = group.standby.value("SELECT pid FROM pg_stat_wal_receiver")
     with contextlib.closing(group.primary.connect("chat")) as loader:
         os.kill(receiver, signal.SIGSTOP)
@@ -67,7 +66,23 @@ def test_synchronous_standby_takes_over_although_it_lacks_much_uncommitted_work(
             group.primary.stop()
         finally:
             os.kill(receiver, signal.SIGCONT)
+
+
+def test_synchronous_standby_takes_over_although_it_lacks_much_uncommitted_work(group):
+    group.start()
+    commit_rows(group.primary)
+    kill_primary_during_bulk_load(group)
     eventually(group.standby.is_primary)
+    assert_standby_has_taken_over(group)
+
+
+def test_switchover_needs_no_confirmation_if_only_a_lag_limit_holds_back_the_synchronous_standby(group):
+    group.start()
+    commit_rows(group.primary)
+    group.primary.patroni.api.send_request("PATCH", "/config", {"maximum_lag_on_failover": 1 << 20})
+    kill_primary_during_bulk_load(group)
+    eventually(lambda: not group.standby.patroni.read_group().lock_holder)
+    assert group.standby.run("failover", primary="w1").changed
     assert_standby_has_taken_over(group)
 
 

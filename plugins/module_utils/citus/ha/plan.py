@@ -13,6 +13,7 @@ from .steps import (
     FailOver,
     OperationStep,
     Pause,
+    PromoteSynchronousStandby,
     RebuildStandby,
     SetDataAside,
     StartStandby,
@@ -83,7 +84,7 @@ def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: Op
 def _plan_replacement(spec: OperationSpec, patroni: PatroniSpec, group: Group) -> list[OperationStep]:
     """The leader lock decides which member is the primary, because a failing primary is not listed as running."""
     if not group.lock_holder:
-        return _plan_forced_failover(spec, group)
+        return _plan_failover(spec, patroni, group)
     if group.lock_holder != spec.replaced:
         return []
     if spec.operation == "failover" or not group.leader:
@@ -130,19 +131,38 @@ def _plan_switchover_from_failing_primary(
                 f"-e cistern_confirm={host}",
             )
         )
-    if candidate and candidate not in group.synchronous:
-        problem = f"{candidate} is not a running synchronous standby of {host}, so it may lack commits"
-        remedy = f"Rerun with -e citus_switchover_to={group.synchronous[0]}"
-        raise Refused(Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, remedy))
+    _require_synchronous_candidate(spec, group.synchronous)
     return [SwitchOver(host, candidate, group.synchronous, awaits_return=False)]
 
 
-def _plan_forced_failover(spec: OperationSpec, group: Group) -> list[OperationStep]:
+def _require_synchronous_candidate(spec: OperationSpec, synchronous: list[str]) -> None:
+    if spec.candidate and spec.candidate not in synchronous:
+        problem = f"{spec.candidate} is not a running synchronous standby of {spec.replaced}, so it may lack commits"
+        remedy = f"Rerun with -e citus_switchover_to={synchronous[0]}"
+        raise Refused(Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, remedy))
+
+
+def _plan_failover(spec: OperationSpec, patroni: PatroniSpec, group: Group) -> list[OperationStep]:
+    """The group has no leader. A setting such as maximum_lag_on_failover can hold back even a synchronous standby."""
     host, lost = spec.node.host, spec.replaced
     if spec.operation != "failover":
         problem = f"The group of {lost} has no primary, and Patroni promotes none of its standbys"
         remedy = "Start the failed primary, or rerun with that host as cistern_target"
         raise Refused(Finding("CITUS_SWITCHOVER_NO_CANDIDATE", problem, remedy))
+    if synchronous := [name for name in group.synchronous if name != lost]:
+        _require_synchronous_candidate(spec, synchronous)
+        return [PromoteSynchronousStandby(spec.candidate or synchronous[0], lost)]
+    if stopped := next((name for name in group.stopped_synchronous if name != lost), ""):
+        raise Refused(
+            Finding(
+                "CITUS_SWITCHOVER_NO_CANDIDATE",
+                f"{stopped} is the synchronous standby of {lost} and has every commit, but its PostgreSQL server is "
+                "stopped or still starting",
+                f"Wait, or correct the cause that `journalctl --unit {patroni.unit}` shows there. Patroni then "
+                f"promotes it. If it cannot start, run `systemctl stop {patroni.unit}` there, wait "
+                f"{patroni.settings.ttl} s and rerun",
+            )
+        )
     standbys = [name for name in group.members if name != lost]
     if spec.candidate != host and (spec.candidate or len(standbys) > 1):
         raise Refused(

@@ -86,6 +86,20 @@ class SwitchOver(OperationStep):
 
 
 @dataclass(frozen=True)
+class PromoteSynchronousStandby(OperationStep):
+    code = "CITUS_PROMOTE_STANDBY"
+    hazard = Hazard(Effect.DESTROYS_DATA, "A synchronous standby has every acknowledged commit.")
+    standby: str
+    lost: str
+
+    def describe(self) -> str:
+        return f"promote the synchronous standby {self.standby} in place of {self.lost}, which is lost"
+
+    def apply(self, target: Patroni) -> None:
+        target.fail_over(self.standby)
+
+
+@dataclass(frozen=True)
 class FailOver(OperationStep):
     code, hazard = "CITUS_FORCE_FAILOVER", Hazard(Effect.DESTROYS_DATA)
     standby: str
@@ -96,15 +110,15 @@ class FailOver(OperationStep):
 
     def find_risks(self, spec: object, state: object) -> list[Risk]:
         loss = (
-            f"Patroni does not promote {self.standby}, because it was not an up-to-date standby when the primary "
-            "failed. Promoting it loses the commits that reached neither it nor the WAL archive, and distributed "
-            "transactions from that period remain committed on the other groups only."
+            f"Patroni does not promote {self.standby}, because it was not a synchronous standby when the primary "
+            "failed, and so may lack commits. Promoting it loses any commits that reached neither it nor the WAL "
+            "archive. Distributed transactions among them remain committed on the other groups only."
         )
         alternative = "Start the primary, or restore all groups to a restore point (docs/recovery/citus-restore.md)."
         return [Risk("CITUS_FAILOVER_LOSES_COMMITS", loss, alternative, self.lost)]
 
     def apply(self, target: Patroni) -> None:
-        target.fail_over()
+        target.fail_over(self.standby)
 
 
 @dataclass(frozen=True)

@@ -99,6 +99,7 @@ def parse_group(response: object, is_synchronous: bool) -> Group:
     cluster = records.load(_Cluster, response, ignore_unknown=True)
     members = [records.load(_Member, each, ignore_unknown=True) for each in cluster.members]
     streaming = [each for each in members if each.state == "streaming"]
+    synchronous = [each for each in members if each.role == "sync_standby"]
     return Group(
         leader=next((each.name for each in members if (each.role, each.state) == ("leader", "running")), ""),
         members=[each.name for each in members],
@@ -107,7 +108,8 @@ def parse_group(response: object, is_synchronous: bool) -> Group:
         is_paused=cluster.pause,
         lags={each.name: each.lag for each in members if isinstance(each.lag, int) and each.lag},
         lock_holder=next((each.name for each in members if each.role == "leader"), ""),
-        synchronous=[each.name for each in members if each.role == "sync_standby" and each.state in STANDBY_STATES],
+        synchronous=[each.name for each in synchronous if each.state in STANDBY_STATES],
+        stopped_synchronous=[each.name for each in synchronous if each.state not in STANDBY_STATES],
     )
 
 

@@ -25,6 +25,8 @@ class Group:
     lock_holder: str = ""
     # The running standbys that have every acknowledged commit, even if they have lost their connection to the primary.
     synchronous: list[str] = field(default_factory=list)
+    # The standbys that have every acknowledged commit, but whose server is stopped or starting.
+    stopped_synchronous: list[str] = field(default_factory=list)
 
 
 def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> list[Finding]:

@@ -293,14 +293,15 @@ class Patroni:
         wait.until(lambda: self.read_group().lock_holder, 2 * settings.loop_wait + settings.retry_timeout, 1)
         self._wait_for_own_promotion()
 
-    def fail_over(self) -> None:
-        """Promote this standby although it may lack commits. Its group must have no leader."""
+    def fail_over(self, standby: str) -> None:
+        """Promote a standby, whether or not it has every commit. The group must have no leader."""
         try:
-            self.api.send_request("POST", "/failover", {"candidate": self.node.host}, STATE_SECONDS)
+            self.api.send_request("POST", "/failover", {"candidate": standby}, STATE_SECONDS)
         except api.ApiError as error:
             if "status unknown" not in error.response:
                 raise
-        self.wait_for(lambda: self.api.send_request("GET", "/primary"), f"{self.node.host} is the primary")
+        self.wait_for(lambda: self.read_group().leader == standby, f"{standby} is the primary")
+        self._wait_for_own_promotion()
 
     def _read_group_before_restart(self) -> Group:
         """Return the group. Raises RuntimeError if this standby has lost its primary, or has replaced it."""
