@@ -23,6 +23,13 @@ from .base import build_file_spec, build_needrestart_exclusion
 from .citus_backup import BackupModel
 from .citus_cluster import ClusterModel
 
+DISCONNECT_FIFO, DISCONNECT_SCRIPT = "/run/cistern-citus-disconnect", "/etc/patroni/cistern-disconnect.sh"
+DISCONNECT_FILES = (
+    DISCONNECT_SCRIPT,
+    "/etc/systemd/system/cistern-citus-disconnect.service",
+    "/etc/systemd/system/cistern-citus-disconnect.socket",
+)
+
 
 @dataclass(frozen=True)
 class Provisioning:
@@ -189,6 +196,9 @@ class ServerModel(ClusterModel):
             "group": node.group,
             "settings": self._build_patroni_settings(patroni).build_document(),
             "promotion_script": script,
+            "peers": [each.location for each in self.members if each.host != self.host],
+            "disconnect_fifo": DISCONNECT_FIFO,
+            "disconnect_script": DISCONNECT_SCRIPT,
             "bin_dir": node.bin_dir,
             "socket_dir": spec.SOCKET_DIR,
             "tls": Certificate(self.tls.certificate, self.tls.key, self.tls.ca),
@@ -207,6 +217,7 @@ class ServerModel(ClusterModel):
         return [
             build_file_spec(script, template="etc/patroni/cluster-promoted.sh.j2", vars=values),
             build_file_spec(self.backup.wal_script, template="etc/patroni/cluster-wal.sh.j2"),
+            *(build_file_spec(path, template=f"{path[1:]}.j2", vars=values) for path in DISCONNECT_FILES),
             build_file_spec(programs, "0755"),
             build_file_spec(launcher, "0755", template="etc/patroni/cluster-start.py.j2"),
             build_file_spec(node.patroni_config_file, template="etc/patroni/cluster.yml.j2", vars=values),
