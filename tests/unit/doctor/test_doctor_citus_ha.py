@@ -61,3 +61,15 @@ def test_doctor_blames_a_firewall_if_only_the_coordinator_cannot_reach_a_worker(
     have = {"db2": {"citus": {"topology": {"192.0.2.18 5432": {"reachable": False, "error": "timed out"}}}}}
     [finding], _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
     assert (finding.code, finding.subject) == ("CITUS_NODE_UNREACHABLE", "db4") and "ufw" in str(finding.evidence)
+
+
+def test_doctor_closes_the_connections_to_a_former_primary_that_is_still_registered():
+    nodes = [
+        {"address": "192.0.2.16", "port": 5432, "group": 0, "id": 1, "synced": True},
+        {"address": "192.0.2.17", "port": 5432, "group": 1, "id": 2, "synced": True},
+    ]
+    have = {"db2": {"citus": {"metadata": {"nodes": nodes}}}}
+    [finding], _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
+    assert (finding.code, finding.subject) == ("CITUS_NODE_ADDRESS_CHANGED", "db2")
+    assert "ss --tcp --kill dst '[192.0.2.17]' dport = :5432" in finding.remedy
+    assert "db3" in str(finding.evidence) and "citus_address" not in str(finding.evidence)

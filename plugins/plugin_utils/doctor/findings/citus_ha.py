@@ -149,6 +149,23 @@ def _explain_no_failover(case: Diagnosis, problem: Problem) -> Cause:
     return Cause({}, format_patronictl(case, problem.host, words))
 
 
+def _explain_stale_address(case: Diagnosis, problem: Problem) -> Cause | None:
+    """After a failover, citus_update_node() waits for the sessions that are connected to a hung former primary."""
+    coordinator, nodes = find_coordinator_host(case), case.cluster.nodes if case.cluster else []
+    state = case.get_evidence(coordinator).citus
+    registered = {each.endpoint for each in state.metadata.nodes} if state and state.metadata else set()
+    members = next((hosts for hosts in _list_groups(case).values() if problem.host in hosts), [])
+    former = next((node for node in nodes if node.host in members and node.endpoint in registered), None)
+    if not former:
+        return None
+    recovery = (
+        f"{problem.host} has replaced {former.host}, and Patroni has not updated pg_dist_node yet. If that lasts, "
+        f"sessions on {coordinator} are waiting for {former.host}. Close their connections, or power {former.host} off."
+    )
+    kill = f"ss --tcp --kill dst {quote_shell_argument(f'[{former.address}]')} dport = :{former.port}"
+    return Cause({"recovery": recovery}, f"for i in $(seq 20); do {kill}; sleep 0.2; done", coordinator)
+
+
 def _explain_etcd_problem(case: Diagnosis, _problem: Problem) -> Cause:
     units = {host: each.etcd.unit for host, each in case.evidence.items() if each.etcd}
     return Cause({"members": [f"{host}: {unit.active} ({unit.sub})" for host, unit in units.items()]}, ETCD_LOG)
@@ -168,6 +185,7 @@ def _explain_etcd_member(case: Diagnosis, problem: Problem) -> Cause:
 EXPLANATIONS: Explanations = {
     "CITUS_STANDBY_NOT_STREAMING": _explain_standby,
     "CITUS_FAILOVER_UNAVAILABLE": _explain_no_failover,
+    "CITUS_NODE_ADDRESS_CHANGED": _explain_stale_address,
     "ETCD_MEMBER_DOWN": _explain_etcd_member,
     **dict.fromkeys(("ETCD_NO_QUORUM", "ETCD_NO_SPACE", "ETCD_ALARM"), _explain_etcd_problem),
 }
