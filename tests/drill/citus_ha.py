@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """Measure lost commits and write outages of Citus with high availability, on the hosts of molecule/citus_ha.
 
-Clients make transfers between two worker groups during each event. A run of all events updates docs/citus/ha.md,
+Clients make transfers between two worker groups during each event. docs/citus/ha.md has one table for the events
+under heavy load, whose names start with "load-", and one for the others. A run of all events of a table updates it,
 without the conversion if the hosts were already converted.
 Exits with status 1 if an event misses a limit.
 """
 
 import argparse
+import contextlib
 import dataclasses
 import datetime
 import functools
@@ -29,15 +31,21 @@ from conftest import Playbook  # noqa: E402
 
 PAGE = ROOT / "docs/citus/ha.md"
 BEGIN, END = "<!-- written by tests/drill/citus_ha.py -->\n", "<!-- end of what tests/drill/citus_ha.py writes -->"
+LOAD_BEGIN = "<!-- written by tests/drill/citus_ha.py, under load -->\n"
 TTL_SECONDS = 20  # the default in citus_patroni_config
 FAILOVER_SECONDS, CRASH_LOOP_SECONDS = 25, 30
 # A new etcd leader restarts all leases, and adds its election timeout.
 FAILOVER_WITH_ELECTION_SECONDS = 30
+# Under heavy load: if PostgreSQL stops, and if its machine fails.
+SERVER_SECONDS, MACHINE_SECONDS = 15, 40
+CLIENT_TIMEOUT_SECONDS = 10
 ETCD_HOSTS = ("coord1", "coord2", "worker1a")  # the group citus_etcd
 # (inject, undo)
 KILL, PARTITION = (faults.power_off, faults.power_on), (faults.partition_host, faults.heal_partition)
 CRASH_LOOP = (citus_groups.start_crash_loop, citus_groups.end_crash_loop)
 REPEATED_CRASHES = (citus_groups.start_repeated_crashes, citus_groups.end_repeated_crashes)
+CRASH, HANG = (citus_groups.crash_postgresql, lambda _node: None), (faults.freeze_host, faults.unfreeze_host)
+FULL_WAL_DISK = (citus_groups.fill_wal_disk, citus_groups.free_wal_disk)
 
 
 def run_playbook(cluster, name, target=None):
@@ -86,6 +94,33 @@ def fail_over(group, fault, cluster, is_etcd_leader=False):
     return load
 
 
+def fail_over_under_load(group, fault, is_standby_behind, cluster):
+    """Like fail_over(), during a bulk load and a heavy stream of commits. etcd's leader is not moved."""
+    (inject, undo), (primary, standby) = fault, cluster.find_roles(group)
+    timeout = CLIENT_TIMEOUT_SECONDS if (group, fault) == (COORDINATORS, HANG) else None
+    load = citus_transfers.HeavyTransfers(cluster.connection_options, group != COORDINATORS, timeout)
+    with contextlib.ExitStack() as stack:
+        if fault == FULL_WAL_DISK:
+            primary, standby = standby, primary
+            stack.enter_context(citus_groups.use_small_wal_disk(primary))
+            cluster.promote(primary.name)
+        before = cluster.wait_until_redundant()
+        with load:
+            load.wait_steady(100)
+            if is_standby_behind:
+                with citus_groups.stall_replication(primary, standby):
+                    inject(primary)
+                    load.measured_from = time.monotonic()  # Until now, the stalled standby has blocked the commits.
+            else:
+                inject(primary)
+            citus_groups.wait_until_promoted(standby)
+        undo(primary)
+        assert cluster.wait_until_redundant() == {**before, group: standby}
+    cluster.wait_until_redundant()
+    load.drop_bulk_table()
+    return load
+
+
 def stop_etcd(cluster):
     primaries, members = cluster.wait_until_redundant(), [cluster.nodes[name] for name in ETCD_HOSTS]
     with cluster.create_load() as load:
@@ -120,7 +155,23 @@ def create_failover_event(title, group, fault, seconds=FAILOVER_SECONDS, **optio
     return Event(title, functools.partial(fail_over, group, fault, **options), seconds)
 
 
-EVENTS = {
+LOAD_FAULTS = {
+    "crash": ("PostgreSQL crashes", CRASH, SERVER_SECONDS),
+    "full-disk": ("WAL disk fills", FULL_WAL_DISK, SERVER_SECONDS),
+    "killed": ("machine dies", KILL, MACHINE_SECONDS),
+    "hung": ("machine hangs", HANG, MACHINE_SECONDS),
+}
+LOAD_EVENTS = {
+    f"load-{role}-{name}{'-behind' * is_behind}": Event(
+        f"{role.capitalize()}: {title}{', standby far behind' * is_behind}",
+        functools.partial(fail_over_under_load, group, fault, is_behind),
+        seconds,
+    )
+    for role, group in (("coordinator", COORDINATORS), ("worker", WORKERS))
+    for name, (title, fault, seconds) in LOAD_FAULTS.items()
+    for is_behind in (False, True)
+}
+LIGHT_EVENTS = {
     "conversion": Event("Conversion to high availability", convert),
     "worker-switchover": Event("Planned worker switchover", functools.partial(switch_over, WORKERS), 5, False),
     "coordinator-switchover": Event("Planned coordinator switchover", functools.partial(switch_over, COORDINATORS), 10),
@@ -136,6 +187,7 @@ EVENTS = {
     ),
     "etcd-down": Event("All of etcd down", stop_etcd, 1),
 }
+EVENTS = LIGHT_EVENTS | LOAD_EVENTS
 
 
 def measure(event, cluster):
@@ -178,37 +230,39 @@ def format_table(rows, node):
     )
 
 
-def write_page(table):
-    before, begin, rest = PAGE.read_text(encoding="utf-8").partition(BEGIN)
+def write_page(table, marker):
+    before, begin, rest = PAGE.read_text(encoding="utf-8").partition(marker)
     if END not in rest:
-        sys.exit(f"{PAGE} lacks the markers {BEGIN.strip()} and {END}")
+        sys.exit(f"{PAGE} lacks the markers {marker.strip()} and {END}")
     PAGE.write_text(before + begin + table + END + rest.partition(END)[2], encoding="utf-8")
 
 
 def run_events(names):
     """Measure the named events on prepared or converged hosts. Return the titles of the events that failed."""
     cluster = citus_groups.Cluster(has_spare_workers=True)
-    node, results = cluster.nodes["coord1"], []
+    node, results = cluster.nodes["coord1"], {}
     if node.host.file(citus_groups.get_patroni_config_path(node)).exists:
         print("The cluster already uses Patroni, so its conversion cannot be measured.")
     elif "conversion" in names:
-        results.append(measure(EVENTS["conversion"], cluster))
+        results["conversion"] = measure(EVENTS["conversion"], cluster)
     else:
         Playbook(INVENTORY).run(name="site")
-    others = [event for name, event in EVENTS.items() if name in names and name != "conversion"]
+    others = [name for name in EVENTS if name in names and name != "conversion"]
     if others and not node.value(f"SELECT count(*) AS n FROM pg_dist_placement WHERE groupid = {SPARE_WORKERS}"):
         print("Adding the second worker group ...", flush=True)
         run_playbook(cluster, "site")
-    for event in others:
+    for name in others:
         cluster.wait_until_redundant()
-        results.append(measure(event, cluster))
-    table = format_table([row for row, _has_passed in results], node)
-    print(f"\n{table}")
-    if chat_tables.is_stand_in(node):
-        print("The Citus stand-in keeps all rows on the coordinator, so these results are not written to the page.")
-    elif len(others) == len(EVENTS) - 1:
-        write_page(table)
-    return [row[0] for row, has_passed in results if not has_passed]
+        results[name] = measure(EVENTS[name], cluster)
+    for marker, events in ((BEGIN, LIGHT_EVENTS), (LOAD_BEGIN, LOAD_EVENTS)):
+        if rows := [row for name, (row, _has_passed) in results.items() if name in events]:
+            table = format_table(rows, node)
+            print(f"\n{table}")
+            if chat_tables.is_stand_in(node):
+                print("The Citus stand-in keeps all rows on the coordinator, so the page is not updated.")
+            elif {*events} - {"conversion"} <= {*results}:
+                write_page(table, marker)
+    return [row[0] for row, has_passed in results.values() if not has_passed]
 
 
 def run_molecule(command):

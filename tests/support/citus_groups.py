@@ -11,6 +11,7 @@ import citus_transfers
 import faults
 import instances
 import nodes
+from waiting import wait_for
 
 INVENTORY = str(instances.ROOT / "molecule/citus_ha/inventory.yml")
 JOINED = ["--inventory", str(instances.ROOT / "molecule/citus_ha/joined.yml")]
@@ -19,6 +20,8 @@ ETCD_UNIT = "cistern-etcd.service"
 CRASH_UNIT = "repeated-crashes.service"
 STORE_CERTIFICATE = "/etc/ssl/store.crt"
 TIMEOUT_SECONDS = 180
+# More than Patroni's default lag limit of 1 MB, even after the standby has read what the sockets buffer.
+FAR_BEHIND_BYTES = 24 << 20
 # Moves etcd's leadership to a member. Arguments: the address of that member, and those of all members.
 MOVE_LEADER_SCRIPT = """
 import json, ssl, sys, urllib.request
@@ -89,6 +92,57 @@ def start_repeated_crashes(node):
 
 def end_repeated_crashes(node):
     node.run(f"systemctl stop {CRASH_UNIT}")
+
+
+def crash_postgresql(node):
+    node.run(f"pkill -KILL --parent $(head -n 1 {node.vars['citus_data_dir']}/postmaster.pid) --full walwriter")
+
+
+@contextlib.contextmanager
+def stall_replication(primary, standby):
+    """Suspend the standby's WAL receiver. The block starts when a bulk load has left it far behind. Commits wait."""
+    receiver = standby.value("SELECT pid FROM pg_stat_wal_receiver")
+    standby.run(f"kill -STOP {receiver}")
+    try:
+        lag = "SELECT pg_current_wal_lsn() - flush_lsn AS v FROM pg_stat_replication"
+        wait_for(lambda: primary.value(lag) > FAR_BEHIND_BYTES, 40)
+        yield
+    finally:
+        standby.run(f"kill -CONT {receiver}")
+
+
+@contextlib.contextmanager
+def use_small_wal_disk(node):
+    """Give the node's WAL a file system of its own. The node must be a standby at the start and at the end."""
+    wal = f"{node.vars['citus_data_dir']}/pg_wal"
+    node.run(f"systemctl stop {node.unit}")
+    size_mb = int(node.run(f"du -sm {wal}").split()[0]) + 1024
+    try:
+        with faults.mount_small_disk(node, wal, f"{size_mb}m"):
+            try:
+                node.run(f"systemctl start {node.unit}")
+                yield
+            finally:
+                node.run(f"rm -f {wal}/filler; systemctl stop {node.unit}; cp -a {wal} {wal}.kept")
+        node.run(f"rm -r {wal} && mv {wal}.kept {wal}")
+    finally:
+        node.run(f"systemctl start {node.unit}")
+
+
+def fill_wal_disk(node):
+    """Fill the disk of use_small_wal_disk(), and return when the server has run out of WAL segments and stopped."""
+    directory = node.vars["citus_data_dir"]
+    fill = f"mountpoint -q {directory}/pg_wal && cd {directory}/pg_wal && {{ cat /dev/zero >> filler; true; }}"
+    postmaster = node.run(f"head -n 1 {directory}/postmaster.pid")
+    node.run(fill)
+    # Recycled segments would postpone the crash. The next two stay, because the server may be about to open them.
+    last = node.value("SELECT pg_walfile_name(pg_current_wal_lsn() + 2 * 16 * 1024 * 1024) AS v")
+    node.run(f"cd {directory}/pg_wal; ls | awk 'length == 24 && $0 > \"{last}\"' | xargs -r rm; {fill}")
+    node.run(f"timeout 60 tail --pid={postmaster} --sleep-interval=0.05 --follow /dev/null")
+
+
+def free_wal_disk(node):
+    node.run(f"rm {node.vars['citus_data_dir']}/pg_wal/filler")
 
 
 def reinstall_machine(node, peer, inventory=INVENTORY):

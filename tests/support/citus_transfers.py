@@ -5,8 +5,11 @@ Usage: tests/support/citus_transfers.py INVENTORY    creates the tables on a clu
 Each transfer also inserts a numbered row, which shows whether an acknowledged commit was lost.
 """
 
+import contextlib
 import itertools
+import os
 import random
+import socket
 import sys
 import threading
 import time
@@ -57,13 +60,17 @@ class Transfers:
     `errors` lists (seconds since the start, message). `acknowledged` has {transfer ID: monotonic time} for each writer.
     """
 
+    writers, has_pauses = WRITERS, True
+
     def __init__(self, connection_options):
         self.connection_options = connection_options
-        self.errors, self.acknowledged = [], [{} for _writer in range(WRITERS)]
+        self.errors, self.acknowledged = [], [{} for _writer in range(self.writers)]
         self.began = self.ended = None
+        # The monotonic time before which measure_outage() ignores a gap.
+        self.measured_from = 0
         self._ids = itertools.count(time.time_ns())
         self._stop = threading.Event()
-        self._threads = [threading.Thread(target=self._write, args=[each], daemon=True) for each in range(WRITERS)]
+        self._threads = [threading.Thread(target=self._write, args=[n], daemon=True) for n in range(self.writers)]
 
     def __enter__(self):
         self.began = time.monotonic()
@@ -86,14 +93,17 @@ class Transfers:
             for thread in self._threads:
                 thread.join(30)
 
+    def _connect(self, _writer):
+        return psycopg.connect(**self.connection_options)
+
     def _write(self, writer):
         # Writers have separate accounts, so they never wait for each other's locks.
-        accounts, pair, connection = range(writer, ACCOUNTS, WRITERS), None, None
-        while not self._stop.wait(PAUSE_SECONDS):
+        accounts, pair, connection = range(writer, ACCOUNTS, self.writers), None, None
+        while not self._stop.wait(PAUSE_SECONDS if self.has_pauses or not connection else 0):
             # A failed pair is retried. Otherwise transfers within a healthy group would hide another group's outage.
             pair, transfer_id = pair or random.sample(accounts, 2), next(self._ids)
             try:
-                connection = connection or psycopg.connect(**self.connection_options)
+                connection = connection or self._connect(writer)
                 with connection.transaction():
                     connection.execute("UPDATE accounts SET balance = balance - 1 WHERE account_id = %s", pair[:1])
                     connection.execute("UPDATE accounts SET balance = balance + 1 WHERE account_id = %s", pair[1:])
@@ -127,11 +137,71 @@ class Transfers:
 
     def measure_outage(self):
         """Return the longest time, in seconds, in which one of the writers had no acknowledged transfer."""
-        return max(find_longest_gap(each.values(), self.began, self.ended)[0] for each in self.acknowledged)
+        start = max(self.began, self.measured_from)
+        times = ([moment for moment in each.values() if moment >= start] for each in self.acknowledged)
+        return max(find_longest_gap(each, start, self.ended)[0] for each in times)
 
     def assert_nothing_lost(self):
         assert self.find_lost_transfers() == [], self.errors[-3:]
         assert self.has_constant_total(), read_totals(self.connection_options)
+
+
+class HeavyTransfers(Transfers):
+    """Transfers without pauses, next to a COPY that never commits and starts again after an error.
+
+    The COPY writes WAL on the workers if `is_distributed`, and otherwise on the coordinator. With `timeout_seconds`,
+    a client closes a connection that makes no progress, which is its only way to leave a hung coordinator.
+    """
+
+    writers, has_pauses = 8, False
+    # About 5 MB per second, which bounds the disk space that a slow failover needs.
+    BULK_ROWS, BULK_PAUSE_SECONDS = f"{'x' * 1000}\n" * 500, 0.1
+
+    def __init__(self, connection_options, is_distributed, timeout_seconds=None):
+        super().__init__(connection_options)
+        self.is_distributed, self.timeout_seconds = is_distributed, timeout_seconds
+        self._connections = {}
+        self._threads.append(threading.Thread(target=self._copy, daemon=True))
+        if timeout_seconds:
+            self._threads.append(threading.Thread(target=self._close_stalled_connections, daemon=True))
+
+    def __enter__(self):
+        with psycopg.connect(**self.connection_options) as connection:
+            connection.execute("DROP TABLE IF EXISTS bulk")
+            connection.execute("CREATE TABLE bulk (id bigserial, filler text)")
+            if self.is_distributed:
+                connection.execute("SELECT create_distributed_table('bulk', 'id', shard_count => 4)")
+        return super().__enter__()
+
+    def drop_bulk_table(self):
+        with psycopg.connect(**self.connection_options) as connection:
+            connection.execute("DROP TABLE bulk")
+
+    def _connect(self, writer):
+        connection = super()._connect(writer)
+        self._connections[writer] = (connection, time.monotonic())
+        return connection
+
+    def _copy(self):
+        while not self._stop.wait(PAUSE_SECONDS):
+            with (
+                contextlib.suppress(psycopg.Error),
+                contextlib.closing(psycopg.connect(**self.connection_options)) as connection,
+            ):
+                connection.execute("BEGIN")
+                with connection.cursor().copy("COPY bulk (filler) FROM STDIN") as copy:
+                    while not self._stop.wait(self.BULK_PAUSE_SECONDS):
+                        copy.write(self.BULK_ROWS)
+
+    def _close_stalled_connections(self):
+        while not self._stop.wait(0.5):
+            for writer, (connection, opened) in list(self._connections.items()):
+                if time.monotonic() - max([opened, *self.acknowledged[writer].copy().values()]) > self.timeout_seconds:
+                    with (
+                        contextlib.suppress(psycopg.Error, OSError),
+                        socket.socket(fileno=os.dup(connection.fileno())) as duplicate,
+                    ):
+                        duplicate.shutdown(socket.SHUT_RDWR)
 
 
 def main(inventory):

@@ -146,6 +146,18 @@ def test_killed_coordinator_is_replaced_and_returns_as_a_standby(playbook, clust
     assert read_start_times(cluster) == before
 
 
+def test_unchanged_run_after_a_restart_of_patroni_alone_causes_no_switchover(playbook, cluster, primaries):
+    """A promoted primary still has the recovery settings that its new Patroni removes from the configuration."""
+    _primary, promoted = cluster.find_roles(COORDINATORS)
+    cluster.promote(promoted.name)
+    before, pids = read_start_times(cluster), read_patroni_pids([promoted])
+    promoted.run(f"systemctl kill --kill-whom=main --signal=KILL {promoted.unit}")
+    wait_for(lambda: read_patroni_pids([promoted]).isdisjoint({*pids, (promoted.name, "0")}), 30)
+    assert cluster.wait_until_redundant() == {**primaries, COORDINATORS: promoted}
+    assert_unchanged(playbook)
+    assert cluster.find_roles(COORDINATORS)[0] is promoted and read_start_times(cluster) == before
+
+
 @pytest.mark.real_citus
 def test_writes_resume_while_the_former_worker_primary_is_still_partitioned(cluster, primaries):
     primary, standby = cluster.find_roles(WORKERS)
@@ -155,6 +167,31 @@ def test_writes_resume_while_the_former_worker_primary_is_still_partitioned(clus
     faults.heal_partition(primary)
     assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
     load.assert_nothing_lost()
+
+
+@pytest.mark.real_citus
+def test_writes_resume_while_the_former_worker_primary_still_hangs(cluster, primaries):
+    """Its kernel acknowledges every packet, so no TCP timeout ends the coordinator's connections to it."""
+    primary, standby = cluster.find_roles(WORKERS)
+    try:
+        with cluster.create_load() as load:
+            faults.freeze_host(primary)
+            citus_groups.wait_until_promoted(standby)
+    finally:
+        faults.unfreeze_host(primary)
+    assert cluster.wait_until_redundant() == {**primaries, WORKERS: standby}
+    load.assert_nothing_lost()
+
+
+def test_postgres_can_have_only_its_own_connections_closed(primaries):
+    coordinator, worker = primaries[COORDINATORS], primaries[WORKERS]
+    address, port = worker.address, worker.vars["citus_port"]
+    wait = f"import socket; s = socket.create_connection(('{address}', {port}), 5); s.recv(1)"
+    request = f"sleep 1; echo {address} {port} > /run/cistern-citus-disconnect"
+    for user, error in (("postgres", "ConnectionAbortedError"), ("nobody", "timed out")):
+        command = f"cd /; runuser -u postgres -- sh -c '{request}' & runuser -u {user} -- python3 -c %s"
+        assert error in coordinator.host.run(command, wait).stderr
+    assert "Permission denied" in coordinator.host.run(f"runuser -u nobody -- sh -c '{request}'").stderr
 
 
 @pytest.mark.real_citus
