@@ -52,6 +52,8 @@ releases:
         - Citus high availability with Patroni and etcd, including synchronous standbys,
           automatic failover, and a switchover that also leaves a failing primary.
           Patroni's and PgBouncer's settings are passed through.
+        - Citus failover during a bulk load, and away from a worker that hangs. A switchover
+          promotes a synchronous standby without asking to confirm a loss of commits.
         - Backup and restore with restic for Redis and pgBackRest for Citus, verified
           by scheduled test restores.
         - Citus restore points every five minutes, undoing a restore, staging copies
