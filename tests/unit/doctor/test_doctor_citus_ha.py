@@ -71,3 +71,15 @@ def test_member_with_damaged_pages_is_rebuilt_once_it_is_a_standby(host, severit
     [finding], _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
     assert (finding.code, finding.severity.value) == ("CITUS_PAGES_DAMAGED", severity)
     assert finding.remedy.endswith(f"cistern.core.{playbook} -e cistern_target={host}")
+
+
+def test_doctor_closes_the_connections_to_a_former_primary_that_is_still_registered():
+    nodes = [
+        {"address": "192.0.2.16", "port": 5432, "group": 0, "id": 1, "synced": True},
+        {"address": "192.0.2.17", "port": 5432, "group": 1, "id": 2, "synced": True},
+    ]
+    have = {"db2": {"citus": {"metadata": {"nodes": nodes}}}}
+    [finding], _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
+    assert (finding.code, finding.subject) == ("CITUS_NODE_ADDRESS_CHANGED", "db2")
+    assert "ss --tcp --kill dst '[192.0.2.17]' dport = :5432" in finding.remedy
+    assert "db3" in str(finding.evidence) and "citus_address" not in str(finding.evidence)
