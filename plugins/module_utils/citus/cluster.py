@@ -59,7 +59,8 @@ WITH of_tables (logicalrelid, tree) AS (
     WHERE attgenerated <> ''),
 copied (logicalrelid) AS (
     SELECT logicalrelid::oid FROM pg_dist_partition
-    UNION SELECT typrelid FROM pg_type WHERE typname ~ '_\d+$' AND NOT pg_is_other_temp_schema(typnamespace)),
+    UNION SELECT typrelid FROM pg_type
+    WHERE typrelid <> 0 AND typname ~ '_\d+$' AND NOT pg_is_other_temp_schema(typnamespace)),
 expressions (owner, tree) AS (
     SELECT logicalrelid::regclass::text, tree FROM of_tables JOIN copied USING (logicalrelid)
     UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint JOIN pg_type t ON t.oid = contypid
