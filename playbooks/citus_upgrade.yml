@@ -5,6 +5,8 @@
 #   ansible-playbook -i inventories/<environment> cistern.core.citus_upgrade -e cistern_target=<database>
 #
 # Set the new citus_version first. Page: docs/citus/upgrade.md.
+# After a change of postgresql_version, add -e cistern_confirm=<database> to upgrade all nodes together with pg_upgrade.
+# Variables: citus_upgrade_link, citus_upgrade_rehearse. Page: docs/citus/major-upgrade.md.
 # Tags: citus, citus_upgrade. Validation runs with every tag.
 
 - name: Check the inventory groups

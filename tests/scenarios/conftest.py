@@ -20,7 +20,13 @@ from messages import decode_results, extract_messages
 
 # The default playbook of each scenario, `redis` if not listed. site.yml takes twice the controller time, and Molecule
 # already runs it to converge and for the final check.
-DEFAULT_PLAYBOOKS = {"citus": "citus", "citus_ha": "citus", "monitoring": "site", "shared_machines": "site"}
+DEFAULT_PLAYBOOKS = {
+    "citus": "citus",
+    "citus_ha": "citus",
+    "citus_upgrade": "site",
+    "monitoring": "site",
+    "shared_machines": "site",
+}
 # Holds the extra variables files for the whole session.
 EXTRA_VARS_DIRECTORY = tempfile.TemporaryDirectory(prefix="cistern-more-")
 RECOVERY_TIMES = instances.ROOT / "lab/.state/recovery-times.tsv"

@@ -59,7 +59,10 @@ def fetch_packages(host):
 
 def publish_release(host, version):
     """Add a release to the host's repository and sign the index."""
-    path = fetch_packages(host)[version]
+    publish_package(host, fetch_packages(host)[version])
+
+
+def publish_package(host, path):
     apt_archive.run_with_input(host, f"tar -C {apt_archive.POOL} -x", _create_tar(path.parent, path.name))
     apt_archive.publish_index(host, SUITE)
 

@@ -49,6 +49,11 @@ FROM wanted, pg_roles r, LATERAL (
 WHERE rolname IN (session_user, '{exporter}', '{pooler}') AND current_setting(name, true) IS NOT NULL"""
 # PgBouncer before 1.19 runs its login query in the client's database, whose owner may revoke CONNECT from PUBLIC.
 _GRANTS = """
+SELECT 'reset local_preload_libraries for the database',
+    format('ALTER DATABASE %I RESET local_preload_libraries', datname)
+FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
+WHERE setrole = 0 AND starts_with(setting, 'local_preload_libraries=')
+UNION ALL
 SELECT format('allow %s to connect', rolname), format('GRANT CONNECT ON DATABASE %I TO %I', current_database(), rolname)
 FROM pg_roles
 WHERE rolname IN ('{exporter}', '{pooler}') AND NOT has_database_privilege(oid, current_database(), 'CONNECT')

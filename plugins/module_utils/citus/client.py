@@ -225,7 +225,7 @@ def _open_session(timeout: str, settings: Mapping[str, str], **parameters: Any) 
     return session
 
 
-def connect(where: Connection, timeout: str = "") -> Session:
+def connect(where: Connection, timeout: str = "", settings: Mapping[str, str] = SETTINGS) -> Session:
     """Connect to the local PostgreSQL server. `timeout` is a setting for the session, such as LOCK_TIMEOUT.
 
     Raises Absent if psycopg2 is not installed, the server is not running or the database does not exist.
@@ -239,7 +239,7 @@ def connect(where: Connection, timeout: str = "") -> Session:
     try:
         with switch_os_user(where.user):
             return _open_session(
-                timeout, SETTINGS, host=where.socket_dir, port=where.port, dbname=where.database, user=where.user
+                timeout, settings, host=where.socket_dir, port=where.port, dbname=where.database, user=where.user
             )
     except Error as error:
         # libpq reports no SQLSTATE for a failed connection.

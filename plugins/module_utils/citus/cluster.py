@@ -46,35 +46,37 @@ _NOT_OF_AN_EXTENSION = """NOT EXISTS (SELECT FROM pg_catalog.pg_depend d WHERE d
 # SQL condition: the pg_class row `c` has a replica identity.
 HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalog.pg_index i WHERE i.indrelid = c.oid
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
-# The expressions that PostgreSQL evaluates as the user who creates, fills or only reads a table: the planner simplifies
-# those of indexes and statistics. The *_to_xml functions can query any view. The owner can also alter single shards,
-# and a worker's list of them.
-_UNTRUSTED_CODE = r"""
-WITH of_tables (logicalrelid, tree) AS (
-    SELECT conrelid, conbin::text FROM pg_constraint
-    UNION ALL SELECT indrelid, concat(indexprs, indpred) FROM pg_index
-    UNION ALL SELECT stxrelid, stxexprs::text FROM pg_statistic_ext
+# The expressions that PostgreSQL evaluates as the user who creates or fills a table.
+_DEFINITIONS = """
+    SELECT conrelid, conbin::text FROM pg_constraint WHERE conrelid <> 0
     UNION ALL SELECT partrelid, partexprs::text FROM pg_partitioned_table
     UNION ALL SELECT adrelid, adbin::text FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
-    WHERE attgenerated <> ''),
-copied (logicalrelid) AS (
-    SELECT logicalrelid::oid FROM pg_dist_partition
-    UNION SELECT typrelid FROM pg_type
-    WHERE typrelid <> 0 AND typname ~ '_\d+$' AND NOT pg_is_other_temp_schema(typnamespace)),
-expressions (owner, tree) AS (
-    SELECT logicalrelid::regclass::text, tree FROM of_tables JOIN copied USING (logicalrelid)
+    WHERE attgenerated IN ('s', 'v')"""
+# The untrusted functions that are called by domains, and by the query {tables}, which returns OIDs and expressions.
+# The *_to_xml functions can query any view.
+_CALLS = r"""
+SELECT e.owner || ' calls ' || p.oid::regprocedure FROM (
+    SELECT relation::regclass::text, tree FROM ({tables}) found (relation, tree)
     UNION ALL SELECT contypid::regtype::text, conbin::text FROM pg_constraint JOIN pg_type t ON t.oid = contypid
     WHERE NOT pg_is_other_temp_schema(connamespace)
-        OR pg_has_role(typowner, (SELECT datdba FROM pg_database WHERE datname = current_database()), 'MEMBER'))
-SELECT to_json(ARRAY(
-    SELECT e.owner || ' calls ' || p.oid::regprocedure
-    FROM expressions e, regexp_matches(tree, ':(?:op)?funcid (\d+)', 'g') called
-    JOIN pg_proc p ON p.oid = called[1]::oid JOIN pg_roles r ON r.oid = p.proowner
-    WHERE NOT (r.rolsuper AND (provolatile = 'i' OR provolatile = 's' AND p.oid < 16384 AND proname !~ '_to_xml'))
+        OR pg_has_role(typowner, (SELECT datdba FROM pg_database WHERE datname = current_database()), 'MEMBER')
+) e (owner, tree), regexp_matches(tree, ':(?:op)?funcid (\d+)', 'g') called
+JOIN pg_proc p ON p.oid = called[1]::oid JOIN pg_roles r ON r.oid = p.proowner
+WHERE NOT (r.rolsuper AND (provolatile = 'i' OR provolatile = 's' AND p.oid < 16384 AND proname !~ '_to_xml'))"""
+# Copying a shard also reads it, and the planner simplifies the expressions of indexes and statistics.
+_OF_COPIED_TABLES = f"""SELECT * FROM ({_DEFINITIONS}
+    UNION ALL SELECT indrelid, concat(indexprs, indpred) FROM pg_index
+    UNION ALL SELECT stxrelid, stxexprs::text FROM pg_statistic_ext) each WHERE conrelid IN (TABLE copied)"""
+# The owner can also alter single shards, and a worker's list of them.
+_UNTRUSTED_CODE = rf"""
+WITH copied AS (
+    SELECT logicalrelid::oid FROM pg_dist_partition
+    UNION SELECT typrelid FROM pg_type
+    WHERE typrelid <> 0 AND typname ~ '_\d+$' AND NOT pg_is_other_temp_schema(typnamespace))
+SELECT to_json(ARRAY({_CALLS.format(tables=_OF_COPIED_TABLES)}
     UNION SELECT ev_class::regclass || ' is a view' FROM pg_rewrite WHERE ev_type = '1' AND ev_class IN (TABLE copied)
     UNION SELECT inhrelid::regclass || ' inherits from ' || inhparent::regclass FROM pg_inherits
-    WHERE inhparent IN (TABLE copied) AND inhrelid NOT IN (TABLE copied)
-    ORDER BY 1))"""
+    WHERE inhparent IN (TABLE copied) AND inhrelid NOT IN (TABLE copied)))"""
 
 
 def read_local_node(session: Session) -> LocalNode:
@@ -129,12 +131,16 @@ def _find_untrusted_code(session: Session, topology: Topology) -> list[str]:
     workers = [name for name, node in topology.nodes.items() if node.group and topology.probes[name].extension]
     for reply in _query_nodes(session, workers, _UNTRUSTED_CODE):
         found += json.loads(reply.result) if reply.success else [f"{reply.endpoint} was not checked: {reply.result}"]
+    return _merge_shards(found)
+
+
+def find_code_in_definitions(session: Session) -> list[str]:
+    """Return "<table or domain> calls <function>" for the untrusted code that restoring this node's schema can run."""
+    return _merge_shards(session.fetch_column(str, _CALLS.format(tables=_DEFINITIONS)))
+
+
+def _merge_shards(found: Iterable[str]) -> list[str]:
     return sorted({re.sub(r"_\d{6,}\b", "", each, count=1) for each in found})
-    return [
-        f"{each} on {reply.endpoint}"
-        for reply in _query_nodes(session, workers, _UNTRUSTED_CODE)
-        for each in (json.loads(reply.result) if reply.success else [f"the check failed ({reply.result})"])
-    ]
 
 
 def add_rebalance_plan(session: Session, state: ClusterState, strategy: str = "") -> ClusterState:

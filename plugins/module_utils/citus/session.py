@@ -38,12 +38,13 @@ SETTINGS = {
     "tcp_user_timeout": "0",
     "wal_sender_timeout": "60000",
     "default_tablespace": "",
-    "temp_tablespaces": "",
+    "temp_tablespaces": "pg_default",
     "local_preload_libraries": "",
 }
 # A server is given those that it has. Times have no unit, because Citus removes it when it copies them to a new node.
 STORED_SETTINGS = {
-    **SETTINGS,
+    # pg_dumpall writes invalid SQL for an empty list of libraries.
+    **{name: value for name, value in SETTINGS.items() if name != "local_preload_libraries"},
     "restrict_nonsystem_relation_kind": "",
     "transaction_timeout": "0",
     "citus.create_object_propagation": "immediate",

@@ -12,7 +12,7 @@ from ..common import repositories
 from ..common.hostvars import DEFAULTS
 from ..common.repositories import Repository
 from ..common.validation import parse_integer_or_default
-from . import observation
+from . import major_upgrade, observation
 from .spec import Node
 
 
@@ -22,6 +22,14 @@ def find_renamed_cluster(node: Node, nodes: Sequence[Node], report: NodeDrift) -
     for old in report.other_clusters:
         is_same_node = old.database == node.database or old.port == node.port or old.data_dir == node.data_dir
         if (old.version, old.cluster) in declared or not is_same_node:
+            continue
+        if old == major_upgrade.find_old_cluster(node, report):
+            yield Finding(
+                "CITUS_UPGRADE_REQUIRED",
+                f"postgresql_version is {node.postgresql_version}, but {node.host} has {old.version}",
+                f"Run {major_upgrade.format_command(node.database)} to upgrade all nodes; see "
+                f"docs/citus/major-upgrade.md. Or set postgresql_version: {old.version!r}",
+            )
             continue
         values = {
             "postgresql_version": (node.postgresql_version, old.version),

@@ -9,6 +9,8 @@ import uuid
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.citus.restore import journal
 from ...module_utils.host.claims.spec import Claims
@@ -39,6 +41,7 @@ from . import (
     groups,
     high_availability,
     inventory,
+    major_upgrade,
     observation,
     proxies,
     spec,
@@ -206,6 +209,15 @@ class _Hosts:
         """Return the findings and the completed result. `has_errors` is whether the inventory is invalid."""
         errors = [*find_hosts_that_skipped_role(self.variables, self.hosts, self.register)]
         lost: list[str] = []
+        nodes, is_upgrading = self.cluster.nodes, self.request.operation == "citus_upgrade"
+        stage = major_upgrade.find_stage(nodes, self.reports) if is_upgrading and not has_errors else ""
+        self.result = dataclasses.replace(self.result, major_upgrade=stage)
+        # The other checks would describe the new version, which has no data until the upgrade has activated it.
+        if unfinished := [*major_upgrade.refuse_other_runs(nodes, self.reports, is_upgrading)]:
+            return unfinished, self.result
+        if stage not in ("", "follow_up"):
+            errors += major_upgrade.validate(nodes, self.reports, stage, self._list_upgrade_confirmations())
+            return errors, self.result
         if not (has_errors or errors) and (renamed := self._find_renamed_clusters()):
             # The other checks would describe the empty database cluster that has the new name.
             return renamed, self.result
@@ -259,6 +271,11 @@ class _Hosts:
             failing=self.failing,
             needs_backup=self._is_backup_needed(),
         )
+
+    def _list_upgrade_confirmations(self) -> list[str]:
+        """A rehearsal stops no server, so it needs no confirmation."""
+        is_rehearsal = boolean(self.variables.get("citus_upgrade_rehearse") or False, strict=False)
+        return [*self.request.confirmed, *([self.cluster.database] if is_rehearsal else [])]
 
     def _list_inspected_nodes(self) -> list[Node]:
         present = {node.host for node in self.result.nodes if node.is_present}

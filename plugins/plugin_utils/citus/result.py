@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from ...module_utils.citus.upgrade.spec import Stage
 from ...module_utils.host.claims.spec import Claims
 from .spec import EtcdMember, Member
 
@@ -59,5 +60,7 @@ class CitusCheck:
     failing: list[str] = field(default_factory=list)
     # Whether the run ends with a backup and a restore point, because none would cover the cluster.
     needs_backup: bool = False
+    # The stage at which citus_upgrade begins or continues a major upgrade, or "" if there is none.
+    major_upgrade: Stage = ""
     without_patroni: list[str] = field(default_factory=list)
     etcd: EtcdPlan = field(default_factory=EtcdPlan)

@@ -57,6 +57,7 @@ class Register(str, enum.Enum):
     CITUS_RESTORE_CLOSED = "__citus_restore_closed"
     CITUS_RESTORE_REPLACED = "__citus_restore_replaced"
     CITUS_RESTORE_PROVEN = "__citus_restore_proven"
+    CITUS_UPGRADED = "__citus_upgraded"
     PATRONI_OFFERED = "__citus_patroni_offered"
     ETCD_VERIFIED = "__etcd_verified"
 

@@ -9,11 +9,11 @@ from .. import ansible_compat
 
 # These variables accept a risk, or select the data that an operation deletes or replaces.
 RUN_VARIABLES = (
-    *("cistern_confirm", "cistern_target", "redis_remove_data", "citus_remove_data"),
+    *("cistern_confirm", "cistern_target", "redis_remove_data", "citus_remove_data", "citus_upgrade_link"),
     *("redis_restore_to", "redis_restore_source", "redis_restore_families", "citus_restore_to", "citus_restore_source"),
     *("cache_flush", "cache_event", "cache_family"),
 )
-_SWITCHES = ("redis_remove_data", "citus_remove_data", "cache_flush")
+_SWITCHES = ("redis_remove_data", "citus_remove_data", "citus_upgrade_link", "cache_flush")
 
 
 def find_stored_variables(source: ansible_compat.TaskVariableSource, hosts: Iterable[str]) -> list[Finding]:

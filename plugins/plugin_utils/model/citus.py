@@ -11,6 +11,7 @@ from . import citus_catalog, citus_certificates, citus_observation, citus_packag
 from .citus_cluster import ClusterModel
 from .citus_operations import RestoreModel, RotationModel
 from .citus_server import ServerModel
+from .citus_upgrade import UpgradeModel
 
 SPECS: dict[str, Callable[[HostVariables], object]] = {
     "needs_run": lambda variables: ClusterModel(variables).is_citus_role_needed(),
@@ -42,6 +43,9 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "restore": lambda variables: RestoreModel(variables).build_restore_spec(),
     "restore_units": lambda variables: RestoreModel(variables).build_units_spec(),
     "restore_status": lambda variables: RestoreModel(variables).describe_status(),
+    "major_upgrade": lambda variables: UpgradeModel(variables).build_options(),
+    "upgrade_problems": lambda variables: format_all(UpgradeModel(variables).list_problems()),
+    "old_packages": lambda variables: UpgradeModel(variables).list_old_packages(),
     "rotation_error": lambda variables: str(RotationModel(variables).check_prerequisites() or ""),
     "rotation": lambda variables: RotationModel(variables).plan_rotation(),
 }

@@ -32,6 +32,7 @@ class NodeSummary:
     is_coordinator: bool
     is_primary: bool
     is_backed_up: bool
+    is_monitored: bool
     coordinator: str
     is_group_leaving: bool
     has_leaving_groups: bool
@@ -226,6 +227,7 @@ class ClusterModel(Model):
             is_coordinator=self.host == self.coordinator.host,
             is_primary=self.is_primary,
             is_backed_up=self.is_backed_up,
+            is_monitored=self.is_monitored,
             coordinator=self.coordinator.host,
             is_group_leaving=not any(node.is_present for node in self.members),
             has_leaving_groups=not all(node.is_present for node in self.primaries),

@@ -11,7 +11,7 @@ argument_specs:
       postgresql_version:
         description:
           - Major version of PostgreSQL. Validation rejects a version that O(citus_version) does not support.
-          - B(On change:) fixed after creation. For another major version, load a dump into a new cluster.
+          - B(On change:) needs C(cistern.core.citus_upgrade), which stops all nodes for some minutes. A routine run refuses the change.
         type: str
         default: '17'
       postgresql_package_source:
@@ -572,12 +572,27 @@ argument_specs:
         type: str
         required: true
   upgrade:
-    short_description: Upgrade Citus and the PostgreSQL minor version
+    short_description: Upgrade Citus and PostgreSQL
     description:
       - Upgrades the workers one at a time, then the coordinator. Each node restarts only after a test load of the new libraries. Finally, updates the
         extensions and checks that all nodes have the same versions.
       - Used by C(cistern.core.citus_upgrade). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
+      - After a change of O(cistern.core.citus#role:main:postgresql_version), it instead upgrades all nodes together with pg_upgrade. That needs the
+        database name in C(cistern_confirm).
     options:
+      citus_upgrade_link:
+        description:
+          - Whether a major upgrade uses hard links instead of copying the data. This needs a backup that was verified in the last 24 hours, because the
+            old version cannot use its data once the new one has started.
+          - B(Operation argument:) applies to one run.
+        type: bool
+        default: false
+      citus_upgrade_rehearse:
+        description:
+          - Whether to end a major upgrade after its rehearsal, which installs the new packages and stops no server.
+          - B(Operation argument:) applies to one run.
+        type: bool
+        default: false
       cistern_target:
         description:
           - Name of the cluster's database.

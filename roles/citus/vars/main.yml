@@ -24,3 +24,10 @@ __citus_restore_status: "{{ lookup('cistern.core.spec', 'citus.restore_status') 
 __citus_rotation_error: "{{ lookup('cistern.core.spec', 'citus.rotation_error') }}"
 __citus_rotation_plan: "{{ lookup('cistern.core.spec', 'citus.rotation') }}"
 __citus_local_session: "{{ lookup('cistern.core.spec', 'citus.local_session') }}"
+__citus_major_upgrade: "{{ lookup('cistern.core.spec', 'citus.major_upgrade') }}"
+__citus_upgrade_problems: "{{ lookup('cistern.core.spec', 'citus.upgrade_problems') }}"
+
+__citus_upgrades: "{{ not ansible_check_mode and not citus_upgrade_rehearse | default(false) | bool }}"
+__citus_upgrade_incomplete: |-
+  [CITUS_UPGRADE_INCOMPLETE] Correct the cause and repeat the command, which continues from here. See docs/citus/major-upgrade.md.
+  - {{ __citus_upgrade_problems | join('\n- ') }}

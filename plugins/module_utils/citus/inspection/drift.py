@@ -31,6 +31,7 @@ from ..server.state import ServerState
 from ..tables.observe import observe_tables
 from ..tables.plan import collect_table_warnings, find_undeclared_tables, plan_table_distribution
 from ..tables.spec import TablesSpec, parse_tables
+from ..upgrade.spec import format_journal_path, read_journal
 from .spec import (
     SOURCES_FILE,
     CatalogDrift,
@@ -101,6 +102,7 @@ def describe_node(server: Server) -> NodeDrift:
         pgbouncer_port=read_pgbouncer_port(spec.cluster),
         package_sources=re.findall(r"^URIs: (.*)", fs.read_text_or_empty(SOURCES_FILE), re.MULTILINE),
         other_clusters=[] if state.configured_data else [*list_installed_clusters()],
+        upgrade=read_journal(format_journal_path(spec.cluster)),
     )
     if member:
         is_leader = member.is_managed and member.role == "primary"

@@ -20,6 +20,7 @@ from ..server.state import DatabaseState
 from ..spec import Connection
 from ..state import Metadata
 from ..tables.spec import TablesSpec
+from ..upgrade.spec import Journal
 
 SOURCES_FILE = "/etc/apt/sources.list.d/cistern-citus.sources"
 
@@ -85,6 +86,8 @@ class NodeDrift(Drift):
     package_sources: list[str] = field(default_factory=list)
     # The machine's other nodes, if this one is not installed.
     other_clusters: list[InstalledCluster] = field(default_factory=list)
+    # The journal of an unfinished major upgrade.
+    upgrade: Journal | None = None
 
 
 @dataclass(frozen=True)

@@ -35,6 +35,8 @@ class InstalledCluster:
     port: int
     data_dir: str
     database: str
+    user: str = ""
+    has_patroni: bool = False
 
 
 def parse_application(hba: str) -> dict[str, str]:
@@ -63,7 +65,10 @@ def list_installed_clusters() -> Iterator[InstalledCluster]:
         except fs.UnsafePath:  # Cistern writes no links, so this is the operator's cluster.
             continue
         if names and found.start == "auto" and _CLUSTER_NAME.fullmatch(found.name):
-            yield InstalledCluster(version, cluster, found.port, found.directory, names["citus_database"])
+            has_patroni = fs.exists(f"{format_config_dir(version, cluster)}/postgresql.base.conf")
+            yield InstalledCluster(
+                version, cluster, found.port, found.directory, names["citus_database"], names["citus_user"], has_patroni
+            )
 
 
 def read_pgbouncer_port(cluster: str) -> int | None:

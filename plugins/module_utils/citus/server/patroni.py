@@ -192,6 +192,14 @@ class Patroni:
             STATE_SECONDS + self.spec.settings.ttl,
         )
 
+    def wait_until_group_has_expired(self) -> None:
+        """Wait until etcd lists no member of this node's group. All of them must have stopped."""
+        self.wait_for(
+            lambda: all(each.group != self.spec.group for each in api.list_registered_members(self.spec.config)),
+            "the stopped members have expired in etcd",
+            STATE_SECONDS + self.spec.settings.ttl,
+        )
+
     def stop(self) -> None:
         """Stop and disable Patroni, stop PostgreSQL, and make the postgresql@ unit usable again."""
         node = self.node

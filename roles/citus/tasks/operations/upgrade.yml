@@ -1,5 +1,5 @@
 ---
-# The tasks of cistern.core.citus_upgrade. After a failure, the affected node still runs its old server, and a rerun resumes there.
+# The tasks of cistern.core.citus_upgrade.
 
 - name: Upgrade the cluster
   any_errors_fatal: true
@@ -17,97 +17,12 @@
     - name: Prevent concurrent Cistern runs
       ansible.builtin.import_tasks: ../lock.yml
 
-    - name: Check that the repositories provide the requested versions
-      cistern.core.apt_candidates:
-        sources: "{{ __citus_apt_query.sources }}"
-        path: "{{ __citus_apt_query.path }}"
-        packages: "{{ __citus_apt_query.packages }}"
-      register: __citus_offered
-      check_mode: false
+    - name: Upgrade Citus and the minor version of PostgreSQL
+      ansible.builtin.include_tasks: {file: upgrade_minor.yml, apply: {tags: [citus, citus_upgrade]}}
+      when: __citus_validated.major_upgrade == '' and not citus_upgrade_rehearse | default(false) | bool
       tags: [citus, citus_upgrade]
 
-    - name: Refuse a downgrade
-      ansible.builtin.assert:
-        that: __citus_packages.downgrades == []
-        fail_msg: >-
-          [CITUS_DOWNGRADE_REFUSED]
-          {{ inventory_hostname }} has {{ __citus_packages.downgrades | join(', ') }}, which is newer than the version in the repositories.
-          An older server may be unable to read its data. Nothing was changed.
-          Check that citus_version and the package repositories provide the installed versions or later ones.
-        quiet: true
+    - name: Upgrade the major version of PostgreSQL
+      ansible.builtin.include_tasks: {file: upgrade_major.yml, apply: {tags: [citus, citus_upgrade]}}
+      when: __citus_validated.major_upgrade != ''
       tags: [citus, citus_upgrade]
-
-    - name: Upgrade one node at a time, the coordinator last
-      ansible.builtin.include_tasks:
-        file: upgrade_node.yml
-        apply:
-          tags: [citus, citus_upgrade]
-      loop: "{{ __citus_node.rolling_order }}"
-      loop_control:
-        loop_var: __citus_batch
-      tags: [citus, citus_upgrade]
-
-    - name: Find the primaries after the switchovers
-      ansible.builtin.include_tasks:
-        file: ../inspect_node.yml
-        apply:
-          tags: [citus, citus_upgrade]
-      when: __citus_check.ha
-      tags: [citus, citus_upgrade]
-
-    - name: Update the extensions
-      community.postgresql.postgresql_ext:
-        name: "{{ __citus_extension }}"
-        version: latest
-        login_db: "{{ citus_database }}"
-        login_unix_socket: "{{ __citus_node.socket_dir }}"
-        login_port: "{{ citus_port }}"
-      become: true
-      become_user: postgres
-      # Without pipelining, becoming an unprivileged user requires the acl package.
-      vars: {ansible_pipelining: true}
-      environment: "{{ __citus_local_session }}"
-      # citus_columnar is versioned separately from citus.
-      loop: "{{ __citus_packages.extensions }}"
-      loop_control:
-        loop_var: __citus_extension
-      when: __citus_node.is_primary and not ansible_check_mode
-      tags: [citus, citus_upgrade]
-
-    - name: Compare the versions of the nodes
-      when: __citus_node.is_coordinator and not ansible_check_mode
-      tags: [citus, citus_upgrade]
-      block:
-        # Every name is schema-qualified, because the application could define overloads that would run as the superuser.
-        - name: Query the version of every node
-          community.postgresql.postgresql_query:
-            query: >-
-              SELECT nodename, success, result FROM pg_catalog.run_command_on_all_nodes($$
-                SELECT pg_catalog.json_build_object('server', pg_catalog.current_setting('server_version'),
-                  'library', pg_catalog.split_part(pg_catalog.citus_version(), ' on ', 1),
-                  'extensions', (SELECT pg_catalog.json_object_agg(extname, extversion ORDER BY extname) FROM pg_catalog.pg_extension
-                    WHERE pg_catalog.starts_with(extname::pg_catalog.text, 'citus')))
-              $$) JOIN pg_catalog.pg_dist_node USING (nodeid)
-            login_db: "{{ citus_database }}"
-            login_unix_socket: "{{ __citus_node.socket_dir }}"
-            login_port: "{{ citus_port }}"
-          become: true
-          become_user: postgres
-          # Without pipelining, becoming an unprivileged user requires the acl package.
-          vars: {ansible_pipelining: true}
-          environment: "{{ __citus_local_session }}"
-          register: __citus_versions
-          changed_when: false
-
-        - name: Require the same version on all nodes
-          ansible.builtin.assert:
-            that: __citus_versions.query_result | map(attribute='result') | unique | length == 1
-            fail_msg: >-
-              [CITUS_NODE_VERSION_MISMATCH] The nodes have different versions: {{ __citus_versions.query_result | map(attribute='nodename')
-              | zip(__citus_versions.query_result | map(attribute='result')) | map('join', ' ') | join('; ') }}. Run the upgrade again.
-            success_msg: "All nodes have {{ __citus_versions.query_result[0].result }}"
-
-    - name: Check the health of the cluster
-      ansible.builtin.import_tasks: ../verify.yml
-      vars:
-        __citus_verifies: "{{ __citus_node.is_coordinator and __citus_node.is_present and not ansible_check_mode }}"

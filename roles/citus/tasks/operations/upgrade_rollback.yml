@@ -1,0 +1,22 @@
+---
+# Ends the run. The primaries start first, so that no standby is promoted.
+
+- name: Keep the cause of the rollback
+  ansible.builtin.set_fact:
+    __citus_upgrade_causes: "{{ __citus_upgrade_problems }}"
+
+- name: Return the primaries to the old version
+  cistern.core.citus_major_upgrade: {phase: roll_back, upgrade: "{{ __citus_major_upgrade }}"}
+  register: __citus_upgraded
+
+- name: Start the old version on the standbys
+  cistern.core.citus_major_upgrade: {phase: roll_back_standby, upgrade: "{{ __citus_major_upgrade }}"}
+  register: __citus_upgraded
+
+- name: Report the rollback
+  ansible.builtin.fail:
+    msg: >-
+      {{ __citus_upgrade_incomplete if __citus_upgrade_problems | difference(__citus_upgrade_causes) != []
+      else '[CITUS_UPGRADE_ROLLED_BACK] All nodes run the old version again, with all data. Rerun to try again. The cause:\n- '
+      ~ (__citus_upgrade_causes or ['an earlier run was interrupted']) | join('\n- ') }}
+  run_once: true

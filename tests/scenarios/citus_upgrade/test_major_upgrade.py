@@ -1,0 +1,142 @@
+"""A major upgrade of a highly available cluster, under writes and against the hostile application. In order."""
+
+import json
+
+import citus_groups
+import citus_packages
+import citus_transfers
+import faults
+import hostile_application
+import psycopg
+import pytest
+import upgrade_data
+from messages import Message
+from waiting import wait_for
+
+COMMAND = {"cistern_target": "chat", "cistern_confirm": "chat"}
+JOURNAL = "/var/lib/cistern/citus-upgrade-citus.json"
+NEXT = {"15": "17", "17": "18"}
+
+
+@pytest.fixture(scope="module")
+def old(inventory):
+    if not citus_packages.get_source(citus_packages.get_host_target("trixie")).is_real:
+        pytest.skip("the stand-in for Citus cannot be upgraded")
+    return citus_groups.Cluster(inventories=[inventory])
+
+
+@pytest.fixture(scope="module")
+def version(old):
+    """The variable with the new version."""
+    return {"postgresql_version": NEXT[old.nodes["coord1"].vars["postgresql_version"]]}
+
+
+@pytest.fixture(scope="module")
+def new(inventory, version, tmp_path_factory):
+    overlay = tmp_path_factory.mktemp("upgraded") / "hosts.json"
+    hosts = dict.fromkeys(citus_groups.Cluster(inventories=[inventory]).nodes, version)
+    overlay.write_text(json.dumps({"citus": {"hosts": hosts}}))
+    return citus_groups.Cluster(inventories=[inventory, str(overlay)])
+
+
+@pytest.fixture(scope="module")
+def options(old):
+    """The application's connection, through PgBouncer."""
+    return {**old.connection_options, "port": old.nodes["coord1"].vars["citus_pgbouncer_port"]}
+
+
+@pytest.fixture(scope="module")
+def contents(old, options):
+    """Fill the database, and return its checksums."""
+    with psycopg.connect(**old.connection_options) as connection:
+        if connection.execute("SELECT to_regclass('notes')").fetchone() == (None,):
+            upgrade_data.create(connection)
+    hostile_application.install_on_hosts(old.wait_until_redundant().values())
+    return read_contents(options)
+
+
+def read_contents(options):
+    with psycopg.connect(**options) as connection:
+        return upgrade_data.compute_checksums(connection)
+
+
+def assert_intact(cluster, options, contents):
+    cluster.wait_until_redundant()
+    assert read_contents(options) == contents
+    assert not any(node.host.file(JOURNAL).exists for node in cluster.nodes.values())
+    hostile_application.assert_none_fired(cluster.nodes.values())
+
+
+def test_routine_run_and_unconfirmed_upgrade_are_refused(playbook, version, contents):
+    run = playbook.run(version, fails=True, name="citus")
+    assert Message("CITUS_UPGRADE_REQUIRED", "cistern_confirm=chat") in run.messages
+    run = playbook.run({**version, "cistern_target": "chat"}, fails=True, name="citus_upgrade")
+    assert Message("CITUS_UPGRADE_UNCONFIRMED") in run.messages
+
+
+def test_check_mode_reports_all_problems_and_changes_nothing(playbook, old, version, contents):
+    primaries = old.wait_until_redundant()
+    primaries[1].execute("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')")
+    run = playbook.run(
+        {**version, **COMMAND, "citus_upgrade_link": True}, ["--check"], fails=True, name="citus_upgrade"
+    )
+    for code in ("LOGICAL_REPLICATION", "NAME_RESERVED", "BACKUP_REQUIRED", "OUTAGE"):
+        assert f"CITUS_UPGRADE_{code}" in run.output
+    assert not primaries[0].host.package(f"postgresql-{version['postgresql_version']}").is_installed
+    primaries[1].execute("SELECT pg_drop_replication_slot('feed')")
+    for node in primaries.values():
+        node.execute("SET citus.enable_ddl_propagation = off; DROP FUNCTION trap.array_cat_agg")
+
+
+def test_rehearsal_interrupts_no_client(playbook, version, options, contents):
+    with citus_transfers.Transfers(options) as load:
+        playbook.run({**version, "cistern_target": "chat", "citus_upgrade_rehearse": True}, name="citus_upgrade")
+    assert load.errors == []
+
+
+def test_rerun_rolls_back_after_a_power_failure_of_all_nodes(playbook, old, version, options, contents):
+    worker = old.wait_until_redundant()[1]
+    with citus_transfers.Transfers(options) as load:
+        playbook.kill_when(
+            lambda: worker.run(f"grep -s placements {JOURNAL}; true"), {**version, **COMMAND}, name="citus_upgrade"
+        )
+        for node in old.nodes.values():
+            faults.power_off(node)
+        for node in old.nodes.values():
+            faults.power_on(node)
+        for node in old.nodes.values():
+            citus_groups.retry(lambda node=node: node.run("systemctl is-system-running --wait; true"))
+            assert node.run("pgrep -x 'postgres|patroni'; true") == ""
+        for variables in ({}, version):
+            assert Message("CITUS_UPGRADE_IN_PROGRESS") in playbook.run(variables, fails=True, name="citus").messages
+        assert (
+            "CITUS_UPGRADE_ROLLED_BACK" in playbook.run({**version, **COMMAND}, fails=True, name="citus_upgrade").output
+        )
+    load.assert_nothing_lost()
+    assert_intact(old, options, contents)
+    assert playbook.run(name="citus").changed == 0
+
+
+def test_upgrade_keeps_all_data_and_finishes_the_job(playbook, new, version, options, contents, record_recovery):
+    with citus_transfers.Transfers(options) as load:
+        print(playbook.run({**version, **COMMAND}, name="citus_upgrade").output)
+    load.assert_nothing_lost()
+    record_recovery("major upgrade", load.measure_outage(), "a small database")
+    assert_intact(new, options, contents)
+    for node in new.nodes.values():
+        assert node.value("SELECT current_setting('server_version_num')::int / 10000") == int(*version.values())
+        assert {name.split("-")[1] for name in node.run("apt-mark showhold").split()} == {*version.values()}
+    worker = new.wait_until_redundant()[1]
+    assert worker.value("SELECT count(*) FROM pg_stats WHERE tablename LIKE 'notes_%'")
+    user = worker.vars["citus_users"][0]
+    with psycopg.connect(**{**options, "user": user["name"], "password": user["password"]}) as connection:
+        assert connection.execute("SELECT count(*) FROM notes").fetchone() == (2000,)
+    assert playbook.run(version).changed == 0
+    wait_for(lambda: " 0 critical, 0 warnings" in playbook.start(version, name="doctor").communicate()[0], 180)
+
+
+def test_new_version_restores_its_backup_and_fails_over(playbook, new, version, options, contents):
+    playbook.run({**version, "cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
+    worker = new.wait_until_redundant()[1]
+    playbook.run({**version, "cistern_target": worker.name}, name="citus_switchover")
+    assert_intact(new, options, contents)
