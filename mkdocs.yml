@@ -71,6 +71,7 @@ nav:
           - redis/rotate.md
           - redis/remove.md
       - Citus:
+          - citus/plan.md
           - citus/setup.md
           - citus/ha.md
           - citus/ha-operations.md
@@ -79,6 +80,8 @@ nav:
           - citus/upgrade.md
           - citus/users.md
           - citus/load-dump.md
+          - citus/move-in.md
+          - citus/stream-changes.md
           - citus/rotate.md
           - citus/pgbouncer.md
           - citus/etcd.md

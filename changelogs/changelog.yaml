@@ -46,6 +46,8 @@ releases:
         - Citus clusters with workers, distributed tables, users and extensions from
           the inventory, and with a choice of locale, PgBouncer, shard rebalancing
           and upgrades.
+        - Tested procedures to plan a Citus cluster, to move a live PostgreSQL database
+          into it, and to stream its changes to a consumer of logical replication.
         - Protection of Citus from its own application, whose settings, functions and
           locks do not affect maintenance sessions. Runs remove undeclared privileges.
         - Citus runs that stay out of the application's lock queues, pool and WAL limits
