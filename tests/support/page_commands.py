@@ -46,7 +46,7 @@ class Terminal:
     def attempt(self, script: str, answers: str = "") -> subprocess.CompletedProcess[str]:
         """Run a shell script. It has no terminal, so prompts read `answers`."""
         return subprocess.run(
-            ["sh", "-ec", self.prelude + script],
+            ["bash", "-ec", self.prelude + script],
             cwd=self.directory,
             env=self.environment,
             input=answers,

@@ -153,6 +153,16 @@ def test_switch_detects_a_changed_row_and_can_be_cancelled(source, terminal):
     assert query(source, NEW_CONVERSATION) == 65
 
 
+def test_switch_stops_if_the_subscription_is_behind(source, terminal):
+    start_copy(terminal, source)
+    terminal.coordinator.sql("ALTER SUBSCRIPTION move_in DISABLE")
+    wait_for(lambda: source.sql("SELECT 1 FROM pg_replication_slots WHERE active") == [])
+    query(source, NEW_CONVERSATION)
+    done = terminal.attempt(SWITCH)
+    assert done.returncode != 0
+    assert "statement timeout" in done.stderr
+
+
 def test_check_names_data_that_would_not_replicate(source, terminal):
     source.sql(
         "CREATE TABLE keyless (id int); CREATE UNLOGGED TABLE scratch (id int PRIMARY KEY);"

@@ -99,6 +99,13 @@ def test_each_row_arrives_once_while_shards_move_to_a_new_worker(cluster, tmp_pa
         assert node.sql("SELECT 1 FROM pg_replication_slots WHERE slot_name = 'chat_stream'") == []
 
 
+def test_shard_move_repeats_rows_if_the_owner_overrides_the_setting(cluster, tmp_path):
+    terminal = start_stream(cluster.nodes, tmp_path)
+    cluster.sql("ALTER DATABASE chat SET citus.enable_change_data_capture = off", user=APPLICATION)
+    cluster.run("citus_node", absent=cluster.workers[1])
+    assert {table for table, _key in read_changes(terminal)[1]} == {"messages"}
+
+
 def test_failover_loses_the_slot_and_the_changes_until_it_is_created_again(template, tmp_path):
     with LocalPatroni(template) as group:
         group.start()
