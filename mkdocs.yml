@@ -78,6 +78,7 @@ nav:
           - citus/proxy.md
           - citus/workers.md
           - citus/upgrade.md
+          - citus/major-upgrade.md
           - citus/users.md
           - citus/load-dump.md
           - citus/move-in.md

@@ -48,6 +48,8 @@ releases:
           and upgrades.
         - Tested procedures to plan a Citus cluster, to move a live PostgreSQL database
           into it, and to stream its changes to a consumer of logical replication.
+        - Major PostgreSQL upgrades of a Citus cluster, with a rehearsal, and a rollback
+          of all nodes after a failure.
         - Protection of Citus from its own application, whose settings, functions and
           locks do not affect maintenance sessions. Runs remove undeclared privileges.
         - Citus runs that stay out of the application's lock queues, pool and WAL limits

@@ -93,14 +93,15 @@ class CitusNode(LocalPostgres):
 
 
 @contextlib.contextmanager
-def create_node_template():
+def create_node_template(keeps_templates=False):
     """Yield a stopped node with the application's role and database and the extension. Clusters start from copies."""
     with create_private_installation() as bin_dir, CitusNode("template", bin_dir) as node:
         node.sql(f"CREATE ROLE {APPLICATION} LOGIN", database="postgres")
         node.sql(f"CREATE DATABASE {DATABASE} OWNER {APPLICATION}", database="postgres")
         node.repair_access()
         node.sql("CREATE EXTENSION citus")
-        for unused in ("template0", "template1"):  # This halves the number of files to copy.
+        # This halves the number of files to copy.
+        for unused in () if keeps_templates else ("template0", "template1"):
             node.sql(f"ALTER DATABASE {unused} IS_TEMPLATE false", database="postgres")
             node.sql(f"DROP DATABASE {unused}", database="postgres")
         node.stop()

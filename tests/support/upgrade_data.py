@@ -1,6 +1,12 @@
 """A database with every kind of object that a major upgrade must keep, and the checksums of its contents."""
 
+import json
+import re
+from pathlib import Path
+
+import citus_groups
 import citus_transfers
+import instances
 import psycopg
 
 SCHEMA = (
@@ -46,3 +52,31 @@ def create(connection: psycopg.Connection) -> None:
 def compute_checksums(connection: psycopg.Connection) -> dict[str, list[str]]:
     """Return {query: its sorted rows as text}."""
     return {query: sorted(map(str, connection.execute(query))) for query in QUERIES}
+
+
+def read_upgraded_cluster(inventory: str, version: str, directory: str) -> citus_groups.Cluster:
+    """Return the nodes of an inventory as they are after an upgrade. `directory` gets a temporary inventory."""
+    hosts = {name: {"postgresql_version": version} for name in citus_groups.Cluster(inventories=[inventory]).nodes}
+    overlay = Path(directory, "hosts.json")
+    overlay.write_text(json.dumps({"citus": {"hosts": hosts}}), encoding="utf-8")
+    return citus_groups.Cluster(inventories=[inventory, str(overlay)])
+
+
+def go_back(playbook, cluster, old: str, new: str) -> None:
+    """Follow the section "Go back" of the page. `cluster` is a citus_groups.Cluster with the new version."""
+    page = (instances.ROOT / "docs/citus/major-upgrade.md").read_text(encoding="utf-8")
+    script = re.findall(r"## Go back.*?```sh\n(.*?)```", page, re.DOTALL)[0]
+    script = re.sub(r"\b1[57]\b", lambda found: {"15": old, "17": new}[found[0]], script)
+    primaries = [*cluster.wait_until_redundant().values()]
+    for node in sorted(cluster.nodes.values(), key=lambda node: node in primaries):
+        node.run(f"set -e\n{script}")
+    output = playbook.run(fails=True).output
+    assert "BACKUP_STANZA_MISMATCH" in output, output
+    for node in cluster.nodes.values():
+        for command in {
+            *re.findall(rf"fatal: \[{node.name}\].*?(sudo -u postgres pgbackrest .*? stanza-upgrade)", output)
+        }:
+            node.run(command)
+    playbook.run()
+    for node in cluster.nodes.values():
+        node.run(f"rm -r /var/lib/postgresql/{new}/citus")

@@ -52,6 +52,9 @@ SELECT coalesce(json_agg(json_build_object(
     'began', coalesce(xact_start::text, ''), 'seconds', coalesce(extract(epoch FROM now() - xact_start)::int, 0))
     ORDER BY xact_start), '[]')
 FROM queue LEFT JOIN pg_stat_activity USING (pid) WHERE cardinality(pg_blocking_pids(pid)) = 0"""
+# The owner's planner settings can make a catalog query take minutes instead of milliseconds.
+_RESET_PLANNER = """SELECT set_config(name, boot_val, false) FROM pg_settings
+WHERE source = 'database' AND (category ~ '^Query Tuning' OR name = 'work_mem')"""
 _LOCK_HOLDERS = """
 SELECT a.pid, date_trunc('second', now() - a.query_start)::text AS since
 FROM pg_locks l JOIN pg_stat_activity a USING (pid)
@@ -222,6 +225,7 @@ def _open_session(timeout: str, settings: Mapping[str, str], **parameters: Any) 
     # Before PostgreSQL 17, this option would prevent the connection.
     if connection.server_version >= 170000:
         session.execute("SET transaction_timeout = 0")
+    session.execute(_RESET_PLANNER)
     return session
 
 

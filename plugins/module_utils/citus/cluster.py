@@ -48,7 +48,8 @@ HAS_REPLICA_IDENTITY = """(c.relreplident = 'f' OR EXISTS (SELECT FROM pg_catalo
     AND CASE c.relreplident WHEN 'i' THEN i.indisreplident WHEN 'd' THEN i.indisprimary ELSE false END))"""
 # The expressions that PostgreSQL evaluates as the user who creates or fills a table.
 _DEFINITIONS = """
-    SELECT conrelid, conbin::text FROM pg_constraint WHERE conrelid <> 0
+    SELECT conrelid, conbin::text FROM pg_constraint
+    WHERE conrelid <> 0 AND connamespace <> 'pg_catalog'::regnamespace
     UNION ALL SELECT partrelid, partexprs::text FROM pg_partitioned_table
     UNION ALL SELECT adrelid, adbin::text FROM pg_attrdef JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum)
     WHERE attgenerated IN ('s', 'v')"""

@@ -60,7 +60,9 @@ def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: C
         )
         remedy = f"See docs/citus/major-upgrade.md, and run {format_command(database)}"
         yield Finding("CITUS_UPGRADE_UNCONFIRMED", problem, remedy)
-    if excluded := [node.host for node in nodes if node.host not in reports]:
+    # A machine that is lost for good must not keep the others stopped.
+    lost = () if stage == "begin" else confirmed
+    if excluded := [node.host for node in nodes if node.host not in reports and node.host not in lost]:
         problem = f"excludes {', '.join(excluded)}, but all nodes must have the same major version"
         yield Finding("CITUS_TARGET_EXCLUDED", problem, "Remove --limit", "--limit")
     for node in nodes if stage == "begin" and not excluded else ():

@@ -1,7 +1,5 @@
 """A major upgrade of a highly available cluster, under writes and against the hostile application. In order."""
 
-import json
-
 import citus_groups
 import citus_packages
 import citus_transfers
@@ -15,6 +13,8 @@ from waiting import wait_for
 
 COMMAND = {"cistern_target": "chat", "cistern_confirm": "chat"}
 JOURNAL = "/var/lib/cistern/citus-upgrade-citus.json"
+REMOVE_SETTING = """UPDATE pg_db_role_setting
+SET setconfig = ARRAY(SELECT each FROM unnest(setconfig) each WHERE each !~ '^force_parallel_mode=')"""
 NEXT = {"15": "17", "17": "18"}
 
 
@@ -33,10 +33,7 @@ def version(old):
 
 @pytest.fixture(scope="module")
 def new(inventory, version, tmp_path_factory):
-    overlay = tmp_path_factory.mktemp("upgraded") / "hosts.json"
-    hosts = dict.fromkeys(citus_groups.Cluster(inventories=[inventory]).nodes, version)
-    overlay.write_text(json.dumps({"citus": {"hosts": hosts}}))
-    return citus_groups.Cluster(inventories=[inventory, str(overlay)])
+    return upgrade_data.read_upgraded_cluster(inventory, *version.values(), tmp_path_factory.mktemp("upgraded"))
 
 
 @pytest.fixture(scope="module")
@@ -48,6 +45,7 @@ def options(old):
 @pytest.fixture(scope="module")
 def contents(old, options):
     """Fill the database, and return its checksums."""
+    old.wait_until_redundant()[0].execute("CREATE EXTENSION IF NOT EXISTS citus_columnar")
     with psycopg.connect(**old.connection_options) as connection:
         if connection.execute("SELECT to_regclass('notes')").fetchone() == (None,):
             upgrade_data.create(connection)
@@ -88,9 +86,16 @@ def test_check_mode_reports_all_problems_and_changes_nothing(playbook, old, vers
         node.execute("SET citus.enable_ddl_propagation = off; DROP FUNCTION trap.array_cat_agg")
 
 
-def test_rehearsal_interrupts_no_client(playbook, version, options, contents):
+def test_rehearsal_finds_a_removed_setting_and_interrupts_no_client(playbook, old, version, options, contents):
+    """pg_upgrade --check accepts the setting. The hostile application has set it, and PostgreSQL 16 has removed it."""
+    rehearsal = {**version, "cistern_target": "chat", "citus_upgrade_rehearse": True}
     with citus_transfers.Transfers(options) as load:
-        playbook.run({**version, "cistern_target": "chat", "citus_upgrade_rehearse": True}, name="citus_upgrade")
+        if version["postgresql_version"] == "17":
+            run = playbook.run(rehearsal, fails=True, name="citus_upgrade")
+            assert Message("CITUS_UPGRADE_REHEARSAL_FAILED", "force_parallel_mode") in run.messages
+            for node in old.wait_until_redundant().values():
+                node.execute(REMOVE_SETTING)
+        playbook.run(rehearsal, name="citus_upgrade")
     assert load.errors == []
 
 
@@ -139,4 +144,16 @@ def test_new_version_restores_its_backup_and_fails_over(playbook, new, version, 
     playbook.run({**version, "cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
     worker = new.wait_until_redundant()[1]
     playbook.run({**version, "cistern_target": worker.name}, name="citus_switchover")
+    assert_intact(new, options, contents)
+
+
+def test_documented_way_back_and_a_second_upgrade_with_hard_links(playbook, old, new, version, options, contents):
+    upgrade_data.go_back(playbook, new, old.nodes["coord1"].vars["postgresql_version"], *version.values())
+    assert_intact(old, options, contents)
+    playbook.run({"cistern_target": "chat"}, name="citus_backup")
+    for node in old.wait_until_redundant().values():
+        node.run("systemctl start cistern-citus-backup-citus@verify")
+    with citus_transfers.Transfers(options) as load:
+        playbook.run({**version, **COMMAND, "citus_upgrade_link": True}, name="citus_upgrade")
+    load.assert_nothing_lost()
     assert_intact(new, options, contents)

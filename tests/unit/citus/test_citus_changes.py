@@ -147,6 +147,37 @@ def test_refuses_to_create_an_empty_cluster_next_to_the_one_that_the_node_had(va
     assert validate(describe_installed(), **variables) == ([Message("CITUS_NAME_CHANGED", *values)], None)
 
 
+def upgrade(report, confirmed=("chat",)):
+    return validate(report, request={"operation": "citus_upgrade", "target": "chat", "confirmed": [*confirmed]})
+
+
+def test_only_a_confirmed_upgrade_accepts_a_newer_major_version():
+    older = describe_installed(version="15", user="chat_app")
+    assert validate(older) == ([Message("CITUS_UPGRADE_REQUIRED", "cistern_confirm=chat")], None)
+    assert upgrade(older, confirmed=()) == ([Message("CITUS_UPGRADE_UNCONFIRMED")], None)
+    assert upgrade(older)[1].major_upgrade == "begin"
+    assert upgrade(describe_installed(version="18")) == ([Message("CITUS_NAME_CHANGED")], None)
+
+
+@pytest.mark.parametrize("change", [{"port": 5433}, {"user": "shop"}, {"has_patroni": True}])
+def test_major_upgrade_refuses_another_change(change):
+    older = describe_installed(**{"version": "15", "user": "chat_app", **change})
+    assert upgrade(older) == ([Message("CITUS_UPGRADE_OTHER_CHANGE")], None)
+
+
+@pytest.mark.parametrize(
+    ("progress", "stage"),
+    [("stopping", "roll_back"), ("closed", "roll_back"), ("sealed", "verify"), ("committed", "activate")],
+)
+def test_only_the_same_upgrade_runs_after_an_interrupted_one(progress, stage):
+    journal = {"old_version": "15", "old_data_dir": "/old", "is_primary": True, "uses_links": False}
+    report = {"upgrade": {**journal, "progress": progress, "new_version": "17"}}
+    assert validate(report) == ([Message("CITUS_UPGRADE_IN_PROGRESS")], None)
+    assert upgrade(report)[1].major_upgrade == stage
+    report["upgrade"]["new_version"] = "16"
+    assert upgrade(report) == ([Message("CITUS_UPGRADE_IN_PROGRESS", 16)], None)
+
+
 def test_accepts_an_unrelated_cluster_on_the_same_machine():
     assert validate(describe_installed(cluster="other", port=5433, database="shop"))[1]
 

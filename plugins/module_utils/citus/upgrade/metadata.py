@@ -75,3 +75,6 @@ def copy_tables(source: Session, target: Session) -> None:
     for table in (f"pg_dist_{name}" for name in REHEARSED_TABLES):
         rows = source.fetch_value(str, f"SELECT coalesce(json_agg(found), '[]')::text FROM {table} found")
         target.execute(f"INSERT INTO {table} SELECT * FROM json_populate_recordset(NULL::{table}, %s)", [rows])
+    # No dump has the dependencies that make pg_dump put the catalog of citus_columnar before the columnar tables.
+    if target.fetch_value(bool, "SELECT EXISTS (SELECT FROM pg_extension WHERE extname = 'citus_columnar')"):
+        target.execute("SELECT columnar_internal.columnar_ensure_am_depends_catalog()")

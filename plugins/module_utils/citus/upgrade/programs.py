@@ -32,6 +32,7 @@ OPTIONS = {**session.LOCAL_DDL_SETTINGS, "citus.override_table_visibility": "off
 # pg_ctl needs a limit. A crash recovery or a shutdown checkpoint can take long.
 CONTROL_SECONDS = 24 * 3600
 MAX_ERROR_LINES = 12
+_ERROR = r"(?:ERROR|FATAL|PANIC): .*|from TOC entry.*|(?<=LOG:  )(?:unrecognized|invalid).*"
 _HASH = r"SCRAM-SHA-256\S*|md5[0-9a-f]{32}"
 
 
@@ -80,13 +81,14 @@ class Runner:
             raise Failed(Finding("CITUS_UPGRADE_PROGRAM_FAILED", self._describe_failure(command[0], logs)))
 
     def _describe_failure(self, program: str, logs: Sequence[str]) -> str:
-        lines = [line for line in fs.read_text_or_empty(self.output).splitlines() if not re.search(r" ok\s*$", line)]
-        lines = [line for line in lines if line.strip(" -")][-MAX_ERROR_LINES:]
+        """Prefer the errors in the logs to the program's own output, which only refers to them."""
+        lines = []
         with fs.as_user(SUPERUSER):
             for path in (path for pattern in logs for path in fs.glob(pattern)):
-                pattern = r".+" if path.endswith(".txt") else r".*(?:ERROR|FATAL|PANIC|error):.*"
-                lines += re.findall(pattern, fs.read_text_or_empty(path))[-MAX_ERROR_LINES:]
-        text = " | ".join(" ".join(line.split())[:300] for line in lines)
+                lines += re.findall(r".+" if path.endswith(".txt") else _ERROR, fs.read_text_or_empty(path))
+        if not lines or any(fs.glob(pattern) for pattern in logs if pattern.endswith(".txt")):
+            lines[:0] = re.findall(r"(?m)^(?!.* ok\s*$).*\w.*", fs.read_text_or_empty(self.output))[-MAX_ERROR_LINES:]
+        text = " | ".join([*dict.fromkeys(" ".join(line.split())[:300] for line in lines)][: 2 * MAX_ERROR_LINES])
         return f"{os.path.basename(program)} failed: {re.sub(_HASH, '<hash>', text)}"
 
     def stop_all(self) -> None:

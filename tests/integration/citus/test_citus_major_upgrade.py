@@ -1,0 +1,190 @@
+"""A failure and a power failure at every step of a major upgrade, and the problems that its rehearsal finds."""
+
+import contextlib
+from unittest import mock
+
+import hostile_application as hostile
+import psycopg
+import pytest
+import upgrade_data
+from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade import metadata, steps
+from local_citus import APPLICATION, DATABASE, LOCAL_DDL, LocalCitus, create_node_template
+from local_upgrade import OLD, LocalUpgrade
+
+pytestmark = pytest.mark.real_citus
+
+AS_OWNER = {"user": APPLICATION, "options": "-c citus.enable_ddl_propagation=off"}
+REVERSIBLE = (steps.StopOld, steps.StartClosed, steps.Settle, steps.Prepare, steps.RunPgUpgrade)
+VERIFYING = (steps.Finish, steps.Verify)
+FINAL = (steps.Commit, steps.UpgradeStanza, steps.Analyze, steps.UnparkKept, steps.End)
+
+
+class PowerFailure(BaseException):
+    pass
+
+
+@pytest.fixture(scope="module")
+def template():
+    with create_node_template(keeps_templates=True) as node:
+        yield node
+
+
+@pytest.fixture
+def cluster(template):
+    """A coordinator and a worker. `contents` has the checksums of the data."""
+    with LocalCitus(template) as cluster:
+        cluster.start_worker()
+        cluster.run("citus_node")
+        for name in ("citus_columnar", "pg_trgm"):
+            cluster.sql(f"CREATE EXTENSION IF NOT EXISTS {name} SCHEMA public CASCADE")
+        with connect(cluster.coordinator) as connection:
+            upgrade_data.create(connection)
+            cluster.contents = upgrade_data.compute_checksums(connection)
+        yield cluster
+
+
+def connect(node):
+    return psycopg.connect(**node.application_options())
+
+
+def assert_intact(cluster):
+    with connect(cluster.coordinator) as connection:
+        assert upgrade_data.compute_checksums(connection) == cluster.contents
+        connection.execute("UPDATE accounts SET balance = balance")
+    for node in cluster.nodes:
+        assert node.sql("SELECT 1 FROM pg_tables WHERE schemaname = 'public' AND tablename ~ '^pg_dist'") == []
+        assert not [*node.directory.glob("journal"), *node.directory.glob("*.upgrade")]
+
+
+@contextlib.contextmanager
+def fail_after(step, error, host="worker1"):
+    """Raise an error after a node has applied a step. The coordinator has then applied the whole phase."""
+    original = step.apply
+
+    def apply(self, target):
+        original(self, target)
+        if target.spec.node.host == host:
+            raise error
+
+    with mock.patch.object(step, "apply", apply):
+        yield
+
+
+def interrupt(upgrade, step):
+    with fail_after(step, PowerFailure), pytest.raises(PowerFailure):
+        upgrade.run()
+    upgrade.power_off()
+    upgrade.boot()
+
+
+def test_any_failure_before_the_commit_returns_all_nodes_to_the_old_version(cluster):
+    with LocalUpgrade(cluster) as upgrade:
+        for step in (*REVERSIBLE, *VERIFYING):
+            with fail_after(step, OSError("injected")):
+                assert upgrade.run() == "rolled back", (step, upgrade.problems)
+            assert "injected" in str(upgrade.problems[0]) and not upgrade.is_upgraded()
+            assert_intact(cluster)
+        assert upgrade.run() == "finished", upgrade.problems
+        assert upgrade.is_upgraded()
+        assert_intact(cluster)
+
+
+def test_rerun_rolls_back_after_a_power_failure_before_the_commit(cluster):
+    with LocalUpgrade(cluster) as upgrade:
+        for step in (*REVERSIBLE, *VERIFYING):
+            interrupt(upgrade, step)
+            assert upgrade.run() == "rolled back", (step, upgrade.problems)
+            assert_intact(cluster)
+        interrupt(upgrade, steps.RunPgUpgrade)
+        for step in (steps.Undo, steps.StartOld):
+            interrupt(upgrade, step)
+        assert upgrade.run() == "rolled back", upgrade.problems
+        assert_intact(cluster)
+
+
+@pytest.mark.parametrize("is_power_failure", [False, True])
+def test_rerun_finishes_after_the_commit_and_keeps_a_usable_old_version(cluster, is_power_failure):
+    with LocalUpgrade(cluster) as upgrade:
+        for step in FINAL[:-1]:
+            if is_power_failure:
+                interrupt(upgrade, step)
+                continue
+            with fail_after(step, OSError("injected")):
+                assert upgrade.run() == "incomplete", step
+        assert upgrade.run() == "finished", upgrade.problems
+        assert_intact(cluster)
+        upgrade.power_off()
+        for node in cluster.nodes:
+            node.data_dir = node.directory / f"data.postgresql-{OLD}"
+            node.start()
+        assert_intact(cluster)
+
+
+def test_hard_links_roll_back_until_the_new_version_starts_and_finish_afterwards(cluster):
+    with LocalUpgrade(cluster, link=True) as upgrade:
+        with fail_after(steps.RunPgUpgrade, OSError("injected")):
+            assert upgrade.run() == "rolled back", upgrade.problems
+        interrupt(upgrade, steps.RunPgUpgrade)
+        assert upgrade.run() == "rolled back", upgrade.problems
+        assert_intact(cluster)
+        for step in (steps.Seal, *VERIFYING):
+            with fail_after(step, OSError("injected")):
+                assert upgrade.run() == "incomplete", step
+            interrupt(upgrade, step)
+        assert upgrade.run() == "finished", upgrade.problems
+        assert_intact(cluster)
+
+
+def test_lost_placement_is_detected_before_a_client_is_admitted(cluster):
+    def restore_without_a_placement(session, restore=metadata.restore):
+        restore(session)
+        session.execute("DELETE FROM pg_dist_placement WHERE shardid = (SELECT max(shardid) FROM pg_dist_shard)")
+
+    with LocalUpgrade(cluster) as upgrade, mock.patch.object(metadata, "restore", restore_without_a_placement):
+        assert upgrade.run() == "rolled back"
+        assert [each.code for each in upgrade.problems] == ["CITUS_UPGRADE_MISMATCH"]
+        assert_intact(cluster)
+
+
+def test_hostile_application_gains_nothing(cluster):
+    for node in cluster.nodes:
+        with connect(node) as connection:
+            hostile.install(connection)
+        node.sql("DROP FUNCTION trap.array_cat_agg, trap.any_value, trap.any_value_agg", options=LOCAL_DDL)
+    # citus_prepare_pg_upgrade() would keep this view, and citus_finish_pg_upgrade() would read it.
+    view = "pg_dist_partkeys_pre_16_upgrade"
+    with LocalUpgrade(cluster) as upgrade:
+        assert upgrade.rehearse() == []
+        cluster.sql(f"CREATE VIEW {view} AS SELECT 0::regclass logicalrelid, trap.fire()::text col_name", **AS_OWNER)
+        assert upgrade.run() == "rolled back"
+        assert [each.code for each in upgrade.problems] == ["CITUS_UPGRADE_NAME_RESERVED"]
+        cluster.sql(f"DROP VIEW {view}", **AS_OWNER)
+        cluster.sql("CREATE TABLE indexed (id int); CREATE INDEX ON indexed (id) WHERE trap.fire()", **AS_OWNER)
+        assert upgrade.run() == "finished", upgrade.problems
+        assert_intact(cluster)
+
+
+def test_rehearsal_reports_all_problems_together(cluster):
+    [worker] = cluster.workers
+    worker.sql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')")
+    with contextlib.closing(worker.connect(DATABASE)) as connection:
+        connection.cursor().execute("BEGIN; PREPARE TRANSACTION 'forgotten'")
+    cluster.sql("CREATE FUNCTION own(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT $1'", **AS_OWNER)
+    cluster.sql("CREATE TABLE t (a int, b int GENERATED ALWAYS AS (own(1)) STORED)", **AS_OWNER)
+    with LocalUpgrade(cluster, link=True) as upgrade:
+        assert {each.code for each in upgrade.rehearse()} == {
+            "CITUS_UNTRUSTED_CODE",
+            *(f"CITUS_UPGRADE_{name}" for name in ("LOGICAL_REPLICATION", "PREPARED_TRANSACTIONS", "BACKUP_REQUIRED")),
+        }
+        assert_intact(cluster)
+
+
+def test_rehearsal_finds_an_object_that_passes_the_checks_of_pg_upgrade(cluster):
+    """pg_upgrade --check does not restore the schema, so it misses an option that the new version lacks."""
+    with LocalUpgrade(cluster) as upgrade:
+        assert upgrade.rehearse() == []
+        cluster.workers[0].sql("UPDATE pg_class SET reloptions = '{unknown=1}' WHERE relname = 'accounts'")
+        [problem] = upgrade.rehearse()
+        assert problem.code == "CITUS_UPGRADE_REHEARSAL_FAILED" and "unknown" in problem.text
+        assert upgrade.run() == "rolled back"
+        assert_intact(cluster)
