@@ -31,7 +31,6 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
         "config_path": config,
         "hba_path": hba,
         "script_path": script,
-        "bin_dir": node.bin_dir,
         "socket_dir": spec.SOCKET_DIR,
         "auth_user": POOLER,
         "addresses": ",".join(node.bind),

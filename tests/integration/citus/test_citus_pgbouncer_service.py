@@ -54,7 +54,6 @@ class Pooler:
             "config_path": str(directory / "cistern.ini"),
             "hba_path": str(directory / "cistern-hba.conf"),
             "settings": pgbouncer_config.resolve_settings(config or {}, self.mode, capacity=5),
-            "bin_dir": str(self.server.bin_dir),
             "socket_dir": str(directory),
             "auth_user": access.POOLER,
             "addresses": self.server.address,

@@ -132,7 +132,7 @@ def test_upgrade_keeps_all_data_and_finishes_the_job(playbook, new, version, opt
         assert node.value("SELECT current_setting('server_version_num')::int / 10000") == int(*version.values())
         assert {name.split("-")[1] for name in node.run("apt-mark showhold").split()} == {*version.values()}
     worker = new.wait_until_redundant()[1]
-    assert worker.value("SELECT count(*) FROM pg_stats WHERE tablename LIKE 'notes_%'")
+    assert worker.value("SELECT count(*) FROM pg_statistic WHERE starelid::regclass::text LIKE 'notes_%'")
     user = worker.vars["citus_users"][0]
     with psycopg.connect(**{**options, "user": user["name"], "password": user["password"]}) as connection:
         assert connection.execute("SELECT count(*) FROM notes").fetchone() == (2000,)

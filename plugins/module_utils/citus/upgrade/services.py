@@ -7,12 +7,14 @@ import os
 from ...host import fs, systemd, wait
 from ...host.errors import Failed
 from ...host.findings import Finding
+from ...host.steps import apply_steps
 from .. import client
 from ..patroni import spec as patroni_spec
-from ..server import apply, control
+from ..server import apply, control, plan
 from ..server.observe import inspect_server
 from ..server.patroni import STATE_SECONDS, Patroni
 from ..server.spec import ServerRequest, format_unit_name
+from ..server.steps import Start
 from ..spec import SUPERUSER
 from .node import Upgrade, read_operator_settings
 
@@ -81,8 +83,11 @@ def start_new(node: Upgrade) -> None:
         for name, text in read_operator_settings(node.old_config_dir, os.path.basename(request.conf.path)).items():
             fs.write_text(f"{request.config_dir}/conf.d/{name}", text, 0o640, owner=fs.get_owner(SUPERUSER))
     systemd.run_systemctl("unmask", request.unit)
-    apply.run_phase(request, check_mode=False, begin_changes=lambda: None)
+    server = inspect_server(request, may_rotate=False)
+    # Patroni starts the server. Otherwise it would disconnect the first clients again.
+    steps = plan.plan_server_changes(server.spec, server.state)
+    apply_steps([step for step in steps if not (request.patroni and isinstance(step, Start))], server, apply.FAILURES)
     if request.patroni:
-        patroni = Patroni(inspect_server(request, may_rotate=False))
+        patroni = Patroni(server)
         patroni.wait_until_group_has_expired()
         patroni.take_over()
