@@ -5,6 +5,7 @@ import citus_packages
 import citus_transfers
 import faults
 import hostile_application
+import nodes
 import psycopg
 import pytest
 import upgrade_data
@@ -45,11 +46,11 @@ def options(old):
 @pytest.fixture(scope="module")
 def contents(old, options):
     """Fill the database, and return its checksums."""
-    old.wait_until_redundant()[0].execute("CREATE EXTENSION IF NOT EXISTS citus_columnar")
+    nodes.get_coordinator(old.nodes).execute("CREATE EXTENSION IF NOT EXISTS citus_columnar")
     with psycopg.connect(**old.connection_options) as connection:
         if connection.execute("SELECT to_regclass('notes')").fetchone() == (None,):
             upgrade_data.create(connection)
-    hostile_application.install_on_hosts(old.wait_until_redundant().values())
+    hostile_application.install_on_hosts(nodes.list_primaries(old.nodes))
     return read_contents(options)
 
 

@@ -119,13 +119,13 @@ def test_etcd_member_keeps_its_address_and_ports_while_it_has_data(changes, expe
     assert etcd_plan.find_changed_endpoints(member, EtcdState(None, files, None, False, [])) == []
 
 
-def validate(node=None, parts=None, request=None, **variables):
+def validate(node=None, parts=None, request=None, hosts=HOSTS, **variables):
     """Return (findings, result) for a new cluster. `node` and `parts` are plain data for the coordinator's report."""
-    observed = {host: citus_specs.dump_observation({"metadata": Metadata()}) for host in HOSTS}
+    observed = {host: citus_specs.dump_observation({"metadata": Metadata()}) for host in hosts}
     observed["c"]["node"].update(node or {})
     observed["c"].update(records.dump(parts or {}))
     registers = {host: {"__citus_observed": each} for host, each in observed.items()}
-    inventory = citus_specs.build_inventory(HOSTS, registers=registers, **variables)
+    inventory = citus_specs.build_inventory(hosts, registers=registers, **variables)
     findings, result = check.validate(inventory["c"], check.Request(observed=Register.CITUS_OBSERVED, **request or {}))
     return [each for each in findings if each.code not in ("BACKUP_REPOSITORY_LOCAL", "TLS_CA_NEW")], result
 
@@ -148,7 +148,9 @@ def test_refuses_to_create_an_empty_cluster_next_to_the_one_that_the_node_had(va
 
 
 def upgrade(report, confirmed=("chat",)):
-    return validate(report, request={"operation": "citus_upgrade", "target": "chat", "confirmed": [*confirmed]})
+    """Validate the upgrade of a single node."""
+    request = {"operation": "citus_upgrade", "target": "chat", "confirmed": [*confirmed]}
+    return validate(report, request=request, hosts={"c": HOSTS["c"]})
 
 
 def test_only_a_confirmed_upgrade_accepts_a_newer_major_version():

@@ -23,7 +23,7 @@
 
 - name: Roll back a failed or interrupted upgrade
   ansible.builtin.include_tasks: {file: upgrade_rollback.yml, apply: {tags: [citus, citus_upgrade]}}
-  when: __citus_stage == 'roll_back' or __citus_upgrade_problems != []
+  when: __citus_upgrade_problems != [] or __citus_stage == 'roll_back'
 
 - name: Start the new version without clients, and restore the Citus metadata
   cistern.core.citus_major_upgrade: {phase: start, upgrade: "{{ __citus_major_upgrade }}"}
