@@ -7,7 +7,8 @@
 # Set the new citus_version first. Page: docs/citus/upgrade.md.
 # After a change of postgresql_version, add -e cistern_confirm=<database> to upgrade all nodes together with pg_upgrade.
 # Variables: citus_upgrade_link, citus_upgrade_rehearse. Page: docs/citus/major-upgrade.md.
-# Tags: citus, citus_upgrade. Validation runs with every tag.
+# Tags: citus, citus_upgrade, citus_install, citus_configure, citus_topology, citus_tables, citus_backup, monitoring.
+# Select only the first two. The others are those of the roles that finish a major upgrade. Validation runs with every tag.
 
 - name: Check the inventory groups
   ansible.builtin.import_playbook: plays/preflight.yml

@@ -3,9 +3,10 @@
 all:
   vars:
     lab_network: citus-upgrade
-    lab_subnet: 10.213.47.0/24
+    lab_subnet: 10.213.49.0/24
     lab_suite: trixie
     lab_shared_dir: /srv/shared
+    cistern_firewall: true
     cistern_monitoring: true
   children:
     citus:
@@ -15,7 +16,7 @@ all:
         # tests/support/citus_archive.py records the series that it serves to the hosts.
         citus_version: "{{ lookup('file', __lab_state ~ '/citus-series-' ~ lab_network, errors='ignore') or '13.4' }}"
         citus_apt_repository:
-          uri: http://10.213.47.10:8099/archive
+          uri: http://10.213.49.10:8099/archive
           suite: bookworm
           components: [main]
           key: "{{ inventory_dir }}/../../lab/.state/citus-archive-{{ lab_network }}.asc"
@@ -25,7 +26,7 @@ all:
         citus_user: chat_app
         citus_password: 'throw-away#1\of$citus-upgrade {für} "dich"'
         # The application host and the controller.
-        citus_client_networks: [10.213.47.10/32, 10.213.47.1/32]
+        citus_client_networks: [10.213.49.10/32, 10.213.49.1/32]
         citus_config: {shared_buffers: 32MB}
         citus_extensions:
           - name: pg_trgm
@@ -45,12 +46,12 @@ all:
       children:
         citus_coordinator:
           hosts:
-            coord1: {ansible_host: 10.213.47.11}
-            coord2: {ansible_host: 10.213.47.12}
+            coord1: {ansible_host: 10.213.49.11}
+            coord2: {ansible_host: 10.213.49.12}
         citus_worker:
           hosts:
-            worker1a: {ansible_host: 10.213.47.21, citus_group: 1}
-            worker1b: {ansible_host: 10.213.47.22, citus_group: 1}
+            worker1a: {ansible_host: 10.213.49.21, citus_group: 1}
+            worker1b: {ansible_host: 10.213.49.22, citus_group: 1}
     citus_etcd:
       hosts:
         coord1:
@@ -58,7 +59,7 @@ all:
         worker1a:
     archive:
       hosts:
-        repository: {ansible_host: 10.213.47.10}
+        repository: {ansible_host: 10.213.49.10}
     app:
       vars: {app_env_path: /srv/app/.env, app_env_owner: ops, app_env_group: ops, citus_proxy_port: 5432}
       hosts:

@@ -72,11 +72,10 @@ def go_back(playbook, cluster, old: str, new: str) -> None:
         node.run(f"set -e\n{script}")
     output = playbook.run(fails=True).output
     assert "BACKUP_STANZA_MISMATCH" in output, output
-    for node in cluster.nodes.values():
-        for command in {
-            *re.findall(rf"fatal: \[{node.name}\].*?(sudo -u postgres pgbackrest .*? stanza-upgrade)", output)
-        }:
-            node.run(command)
+    for node in filter(lambda node: node.is_primary(), cluster.nodes.values()):
+        node.run(
+            re.findall(rf"sudo -u postgres pgbackrest \S+ --stanza=chat-group{node.group} stanza-upgrade", output)[0]
+        )
     playbook.run()
     for node in cluster.nodes.values():
         node.run(f"rm -r /var/lib/postgresql/{new}/citus")

@@ -32,8 +32,8 @@ def find_problems(spec: UpgradeSpec, state: UpgradeState, now: float) -> Iterato
     """Yield all obstacles on a node that serves clients. `now` is the Unix time."""
     node = spec.node
     yield from (each for each in state.health if each.is_critical or each.code == "CITUS_METADATA_NOT_SYNCED")
-    if state.strangers:
-        problem = f"the inventory omits {_join(state.strangers)}, which would keep the old version"
+    if state.unknown_nodes:
+        problem = f"the inventory omits {_join(state.unknown_nodes)}, which would keep the old version"
         yield Finding("CITUS_NODE_NOT_IN_INVENTORY", problem, "Add these nodes to the inventory, or remove them first")
     if not state.is_target_free:
         problem = f"{node.data_dir} is a mount point or a link, or contains other files"

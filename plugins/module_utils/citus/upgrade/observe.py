@@ -76,7 +76,7 @@ class UpgradeState:
     is_target_free: bool = True
     can_link: bool = True
     # The members of Patroni and of the Citus cluster that the inventory omits.
-    strangers: list[str] = field(default_factory=list)
+    unknown_nodes: list[str] = field(default_factory=list)
     # Only the coordinator has these.
     health: list[Finding] = field(default_factory=list)
 
@@ -103,7 +103,7 @@ def observe_upgrade(node: Upgrade) -> UpgradeState:
         available=[os.path.basename(path).removesuffix(".control") for path in controls] or None,
         is_target_free=not (is_occupied or fs.islink(target) or is_mount_point(target)),
         can_link=fs.statvfs(node.runner.work).f_fsid == fs.statvfs(node.old.data_dir).f_fsid,
-        strangers=[each.member for each in members if each.member not in hosts.values()],
+        unknown_nodes=[each.member for each in members if each.member not in hosts.values()],
     )
     if not is_primary:
         return state
@@ -111,9 +111,9 @@ def observe_upgrade(node: Upgrade) -> UpgradeState:
     with node.old.connect() as session:
         if cluster.read_local_node(session).group:
             return state
-        strangers = [endpoint for endpoint in cluster.read_nodes(session) if endpoint not in hosts]
+        unknown_nodes = [endpoint for endpoint in cluster.read_nodes(session) if endpoint not in hosts]
     health = cluster.find_health_problems(node.old.where, hosts)
-    return replace(state, strangers=[*state.strangers, *strangers], health=health)
+    return replace(state, unknown_nodes=[*state.unknown_nodes, *unknown_nodes], health=health)
 
 
 def inspect_databases(node: Upgrade, is_serving: bool) -> DatabaseFacts:
