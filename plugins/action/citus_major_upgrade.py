@@ -1,5 +1,7 @@
 """Render the files of a Citus node, and run one phase of the module of the same name."""
 
+import contextlib
+
 from ansible.errors import AnsibleConnectionFailure
 
 from ..module_utils.citus.upgrade.spec import UpgradeResult
@@ -17,6 +19,11 @@ class ActionModule(ReportingAction):
     register. A module that fails and a host that is unreachable are problems too, because the other nodes must roll
     back.
     """
+
+    def cleanup(self, force: bool = False) -> None:
+        """Without pipelining, Ansible removes the module's files after the task, and would fail to connect again."""
+        with contextlib.suppress(AnsibleConnectionFailure):
+            super().cleanup(force)
 
     def execute(self, args: TaskData, task_vars: Variables) -> TaskData:
         args = {**args.pop("upgrade"), **args}

@@ -42,12 +42,8 @@ class LocalUpgrade(contextlib.ExitStack):
         }
         for name, function in replacements.items():
             self.enter_context(mock.patch.object(services, name, function))
-        self.enter_context(
-            mock.patch.object(Upgrade, "old_config_dir", property(lambda node: str(self._get_server(node).directory)))
-        )
         for server in cluster.nodes:
-            for name in (services.RETIRED_CONFIG, "postgresql.conf"):
-                run_as_os_user("cp", server.data_dir / "postgresql.conf", server.directory / name)
+            run_as_os_user("cp", server.data_dir / "postgresql.conf", server.directory)
         self.callback(self.power_off)
 
     def _get_server(self, node):

@@ -9,7 +9,7 @@ from ...module_utils.citus.server.identity import InstalledCluster
 from ...module_utils.citus.upgrade.plan import select_stage
 from ...module_utils.citus.upgrade.spec import Stage
 from ...module_utils.host.findings import Finding
-from .groups import Reports
+from .groups import Reports, split_into_groups
 from .spec import Node
 
 
@@ -65,6 +65,14 @@ def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: C
     if excluded := [node.host for node in nodes if node.host not in reports and node.host not in lost]:
         problem = f"excludes {', '.join(excluded)}, but all nodes must have the same major version"
         yield Finding("CITUS_TARGET_EXCLUDED", problem, "Remove --limit", "--limit")
+    for members in split_into_groups(nodes) if stage in ("verify", "activate") and not excluded else ():
+        journals = [reports[each.host].upgrade for each in members if each.host in reports]
+        if not any(each and each.is_primary for each in journals):
+            problem = (
+                f"only the primary of the group of {members[0].host} has the new version's data, and it is missing"
+            )
+            remedy = "Start that machine, or see the section Go back in docs/citus/major-upgrade.md"
+            yield Finding("CITUS_PRIMARY_UNKNOWN", problem, remedy)
     for node in nodes if stage == "begin" and not excluded else ():
         if reason := _find_other_change(node, reports[node.host]):
             remedy = (

@@ -30,4 +30,6 @@ __citus_upgrade_problems: "{{ lookup('cistern.core.spec', 'citus.upgrade_problem
 __citus_upgrades: "{{ not ansible_check_mode and not citus_upgrade_rehearse | default(false) | bool }}"
 __citus_upgrade_incomplete: |-
   [CITUS_UPGRADE_INCOMPLETE] Correct the cause and repeat the command, which continues from here. See docs/citus/major-upgrade.md.
-  - {{ __citus_upgrade_problems | join('\n- ') }}
+  {% for problem in __citus_upgrade_problems %}
+  - {{ problem }}
+  {% endfor %}

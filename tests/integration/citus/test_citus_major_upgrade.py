@@ -1,22 +1,23 @@
 """A failure and a power failure at every step of a major upgrade, and the problems that its rehearsal finds."""
 
 import contextlib
+import dataclasses
 from unittest import mock
 
 import hostile_application as hostile
 import psycopg
 import pytest
 import upgrade_data
-from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade import metadata, steps
+from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade import apply, metadata, steps
 from local_citus import APPLICATION, DATABASE, LOCAL_DDL, LocalCitus, create_node_template
 from local_upgrade import OLD, LocalUpgrade
 
 pytestmark = pytest.mark.real_citus
 
 AS_OWNER = {"user": APPLICATION, "options": "-c citus.enable_ddl_propagation=off"}
-REVERSIBLE = (steps.StopOld, steps.StartClosed, steps.Settle, steps.Prepare, steps.RunPgUpgrade)
+REVERSIBLE = (steps.StopOld, steps.StartClosed, steps.Settle, steps.Prepare, steps.RunPgUpgrade, steps.Unpark)
 VERIFYING = (steps.Finish, steps.Verify)
-FINAL = (steps.Commit, steps.UpgradeStanza, steps.Analyze, steps.UnparkKept, steps.End)
+FINAL = (steps.Commit, steps.UpgradeStanza, steps.Analyze, steps.End)
 
 
 class PowerFailure(BaseException):
@@ -61,12 +62,12 @@ def fail_after(step, error, host="worker1"):
     """Raise an error after a node has applied a step. The coordinator has then applied the whole phase."""
     original = step.apply
 
-    def apply(self, target):
+    def apply_and_fail(self, target):
         original(self, target)
         if target.spec.node.host == host:
             raise error
 
-    with mock.patch.object(step, "apply", apply):
+    with mock.patch.object(step, "apply", apply_and_fail):
         yield
 
 
@@ -118,6 +119,26 @@ def test_rerun_finishes_after_the_commit_and_keeps_a_usable_old_version(cluster,
             node.data_dir = node.directory / f"data.postgresql-{OLD}"
             node.start()
         assert_intact(cluster)
+
+
+def test_table_that_cannot_be_analyzed_does_not_stop_the_upgrade(cluster):
+    cluster.sql("CREATE FUNCTION g(int) RETURNS int LANGUAGE sql IMMUTABLE AS 'SELECT 1'", **AS_OWNER)
+    cluster.sql(
+        "CREATE FUNCTION f(int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS 'BEGIN RETURN g($1); END'", **AS_OWNER
+    )
+    cluster.sql("CREATE TABLE a AS SELECT 1 id; CREATE INDEX ON a (f(id)); CREATE TABLE z AS TABLE a", **AS_OWNER)
+    with LocalUpgrade(cluster) as upgrade:
+        assert upgrade.run() == "finished", upgrade.problems
+        assert cluster.sql("SELECT tablename FROM pg_stats WHERE tablename IN ('a', 'z')") == [("z",)]
+
+
+def test_new_data_directory_must_not_be_in_the_old_one(cluster):
+    with LocalUpgrade(cluster) as upgrade:
+        node = upgrade.load(cluster.coordinator, "rehearse")
+        nested = dataclasses.replace(node.spec.node, data_dir=f"{node.old.data_dir}/new")
+        node.spec = dataclasses.replace(node.spec, node=nested)
+        problems = apply.run_rehearsal(node, check_mode=False).problems
+        assert [each.code for each in problems] == ["CITUS_UPGRADE_DATA_DIR_UNUSABLE"]
 
 
 def test_hard_links_roll_back_until_the_new_version_starts_and_finish_afterwards(cluster):

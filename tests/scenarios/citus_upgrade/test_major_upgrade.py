@@ -1,5 +1,7 @@
 """A major upgrade of a highly available cluster, under writes and against the hostile application. In order."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import citus_groups
 import citus_packages
 import citus_transfers
@@ -121,6 +123,23 @@ def test_rerun_rolls_back_after_a_power_failure_of_all_nodes(playbook, old, vers
     load.assert_nothing_lost()
     assert_intact(old, options, contents)
     assert playbook.run(name="citus").changed == 0
+
+
+def test_other_nodes_roll_back_if_a_machine_dies(playbook, old, version, options, contents):
+    worker = old.wait_until_redundant()[1]
+    variables = {**version, **COMMAND, "ansible_pipelining": False}
+    with citus_transfers.Transfers(options) as load:
+        run = playbook.start(variables, name="citus_upgrade")
+        with ThreadPoolExecutor() as pool:
+            finished = pool.submit(run.communicate)
+            wait_for(lambda: worker.run(f"grep -s placements {JOURNAL}; true"), 600)
+            faults.power_off(worker)
+        assert "CITUS_UPGRADE_INCOMPLETE" in finished.result()[0], finished.result()[0]
+        assert any(node.is_primary() for node in old.groups[0])
+        faults.power_on(worker)
+        assert "CITUS_UPGRADE_ROLLED_BACK" in playbook.run(variables, fails=True, name="citus_upgrade").output
+    load.assert_nothing_lost()
+    assert_intact(old, options, contents)
 
 
 def test_upgrade_keeps_all_data_and_finishes_the_job(playbook, new, version, options, contents, record_recovery):

@@ -180,6 +180,12 @@ def test_only_the_same_upgrade_runs_after_an_interrupted_one(progress, stage):
     assert upgrade(report) == ([Message("CITUS_UPGRADE_IN_PROGRESS", 16)], None)
 
 
+def test_upgrade_does_not_finish_without_the_primary_of_a_group():
+    journal = {"old_version": "15", "new_version": "17", "old_data_dir": "/old", "uses_links": True}
+    standby = {"upgrade": {**journal, "progress": "committed", "is_primary": False}}
+    assert upgrade(standby) == ([Message("CITUS_PRIMARY_UNKNOWN")], None)
+
+
 def test_accepts_an_unrelated_cluster_on_the_same_machine():
     assert validate(describe_installed(cluster="other", port=5433, database="shop"))[1]
 

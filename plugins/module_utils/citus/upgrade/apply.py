@@ -89,6 +89,8 @@ def _list_causes(error: Exception) -> list[Finding]:
 def _describe_kept_data(node: Upgrade) -> list[Finding]:
     paths, version = f"{quote_shell(node.kept_data_dir)} {node.old_config_dir}", node.journal.old_version
     state = "can no longer be used" if node.journal.uses_links else "is kept"
-    remedy = f"To delete it, run: rm -r {paths} && apt-get remove postgresql-{version}"
+    remedy = (
+        f"To delete it, run `rm -r {paths}`. Unless another cluster needs it, remove the package postgresql-{version}"
+    )
     text = f"the data of PostgreSQL {version} {state}"
     return [Finding("CITUS_UPGRADE_OLD_DATA", text, remedy, severity=Severity.NOTE)]

@@ -19,7 +19,7 @@ MAX_NAMES = 10
 # With these problems, the rehearsal would fill the disk, run the application's code or use files outside its copy.
 PREVENT_REHEARSAL = (
     *("CITUS_DISK_SPACE_INSUFFICIENT", "CITUS_UNTRUSTED_CODE", "CITUS_UPGRADE_NAME_RESERVED"),
-    "CITUS_UPGRADE_TABLESPACES",
+    *("CITUS_UPGRADE_TABLESPACES", "CITUS_UPGRADE_DATA_DIR_UNUSABLE"),
 )
 
 
@@ -36,8 +36,8 @@ def find_problems(spec: UpgradeSpec, state: UpgradeState, now: float) -> Iterato
         problem = f"the inventory omits {_join(state.unknown_nodes)}, which would keep the old version"
         yield Finding("CITUS_NODE_NOT_IN_INVENTORY", problem, "Add these nodes to the inventory, or remove them first")
     if not state.is_target_free:
-        problem = f"{node.data_dir} is a mount point or a link, or contains other files"
-        remedy = "Set citus_data_dir to a new subdirectory of the volume, or move the files away"
+        problem = f"{node.data_dir} is a mount point or a link, contains other files, or is in the old data directory"
+        remedy = "Set citus_data_dir to a new directory outside the old one, or move the files away"
         yield Finding("CITUS_UPGRADE_DATA_DIR_UNUSABLE", problem, remedy)
     needed = SPARE_BYTES + (0 if spec.link else state.data_bytes)
     if state.free_bytes < needed:

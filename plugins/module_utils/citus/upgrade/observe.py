@@ -15,7 +15,7 @@ from ..patroni import api
 from ..spec import map_endpoints_to_hosts
 from .node import Upgrade
 
-_DATABASES = "SELECT datname::text FROM pg_database WHERE datallowconn"
+DATABASES = "SELECT datname::text FROM pg_database WHERE datallowconn"
 _TRANSACTIONS = "SELECT gid FROM pg_prepared_xacts WHERE NOT (%s AND starts_with(gid, 'citus_'))"
 _SLOTS = """SELECT 'slot ' || slot_name FROM pg_replication_slots WHERE slot_type = 'logical'
 UNION ALL SELECT 'subscription ' || subname FROM pg_subscription"""
@@ -93,6 +93,9 @@ def observe_upgrade(node: Upgrade) -> UpgradeState:
         remedy = f"Repair it with postgresql_version: '{node.journal.old_version}'"
         raise Refused(Finding("CITUS_NODE_UNREACHABLE", problem, remedy)) from error
     is_occupied = fs.exists(node.kept_data_dir) if node.keeps_path else inspect_data_directory(target).has_files
+    # Deleting the old data directory must not delete the new one, and the other way round.
+    paths = [fs.realpath(target), fs.realpath(node.old.data_dir)]
+    is_occupied |= not node.keeps_path and os.path.commonpath(paths) in paths
     controls = fs.glob(f"{node.share_dir}/extension/*.control")
     members = api.list_registered_members(node.old_patroni_config) if spec.patroni else []
     hosts = map_endpoints_to_hosts(node.spec.nodes)
@@ -129,7 +132,7 @@ def inspect_databases(node: Upgrade, is_serving: bool) -> DatabaseFacts:
             has_public_schema=session.fetch_value(bool, "SELECT to_regnamespace('public') IS NOT NULL"),
             citus_version=client.read_citus_version(session) or "",
         )
-        databases = session.fetch_column(str, _DATABASES)
+        databases = session.fetch_column(str, DATABASES)
     for name in databases:
         with node.old.connect(name) as session:
             facts.extensions[name] = session.fetch_column(str, "SELECT extname::text FROM pg_extension")

@@ -35,14 +35,10 @@ def plan_phase(phase: Phase, journal: Journal, is_begun: bool) -> list[steps.Upg
         plans |= {
             "stop": [steps.StopOld, steps.StartClosed],
             "settle": [steps.Settle],
-            "upgrade": [steps.Prepare, steps.RunPgUpgrade],
+            "upgrade": [steps.Prepare, steps.RunPgUpgrade, *([] if links else [steps.Unpark])],
             "start": [steps.Seal, steps.Finish] if links else [steps.Finish],
             "verify": [steps.Verify],
-            "follow_up": [
-                steps.UpgradeStanza,
-                steps.Analyze,
-                *([steps.UnparkKept] if journal.checksums and not links else []),
-            ],
+            "follow_up": [steps.UpgradeStanza, steps.Analyze],
             "roll_back": [*undo, steps.StartOld, steps.End],
         }
     else:

@@ -24,18 +24,18 @@ ISOLATED = {
 }
 
 
-def isolate(instance: Instance, data_dir: str, **settings: str) -> Instance:
+def _isolate(instance: Instance, data_dir: str) -> Instance:
     """Return an instance for another data directory, whose server can run next to the real one."""
     # PostgreSQL 14 would share this directory with the real server.
     statistics = {"stats_temp_directory": "pg_stat_tmp"} if "/14/" in instance.bin_dir else {}
     where = replace(instance.where, socket_dir=instance.runner.work)
-    settings = {**instance.settings, **ISOLATED, **statistics, **settings}
+    settings = {**instance.settings, **ISOLATED, **statistics}
     return replace(instance, data_dir=data_dir, where=where, settings=settings)
 
 
 def rehearse(node: Upgrade) -> float:
     """Return the seconds that the upgrade of the copy has taken. Raises Failed or client.Error."""
-    old, new = isolate(node.old, f"{node.runner.work}/old"), isolate(node.new, f"{node.runner.work}/new")
+    old, new = _isolate(node.old, f"{node.runner.work}/old"), _isolate(node.new, f"{node.runner.work}/new")
     node.create_work_directory()
     try:
         if node.spec.link:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from dataclasses import dataclass
 
 from ...host import fs, wait
@@ -9,18 +10,18 @@ from ...host.errors import Failed, Refused
 from ...host.findings import Finding
 from ...host.programs import JobResult
 from ...host.safety import HARMLESS, Effect, Hazard, Step
-from .. import cluster
+from .. import client, cluster
 from ..data_directory import format_timestamp_suffix
 from ..restore.points import NamedPointRequest, StanzaRequest
 from ..spec import SUPERUSER, map_endpoints_to_hosts
 from . import checks, metadata, services
 from .node import Upgrade
-from .observe import inspect_databases
+from .observe import DATABASES, inspect_databases
 from .programs import run_pg_upgrade
-from .rehearsal import isolate
 from .spec import write_journal
 
 VERIFY_SECONDS = 30
+_TABLES = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'm', 'p') AND relpersistence <> 't'"
 ROLLS_BACK = Hazard(Effect.BLOCKS_WRITES, "The operator has confirmed the outage, and a failure is rolled back.")
 
 
@@ -103,6 +104,23 @@ class RunPgUpgrade(UpgradeStep):
         run_pg_upgrade(target.old, target.new, target.journal.uses_links)
 
 
+class Unpark(UpgradeStep):
+    code = "CITUS_UPGRADE_KEEP"
+
+    def describe(self) -> str:
+        return f"reverse citus_prepare_pg_upgrade() in PostgreSQL {self.old}, so that its data is a way back"
+
+    def apply(self, target: Upgrade) -> None:
+        _unpark(target)
+
+
+def _unpark(target: Upgrade) -> None:
+    target.old.start()
+    with target.old.connect() as session:
+        metadata.unpark(session, target.journal.undo)
+    target.old.stop()
+
+
 class Seal(UpgradeStep):
     code = "CITUS_UPGRADE_SEAL"
     hazard = Hazard(Effect.DESTROYS_DATA, "Hard links need a verified backup, which gets a restore point first.")
@@ -177,8 +195,22 @@ class Analyze(UpgradeStep):
         return "collect the planner's statistics"
 
     def apply(self, target: Upgrade) -> None:
-        command = [f"{target.new.bin_dir}/vacuumdb", "--all", "--analyze-in-stages"]
-        target.runner.run(*command, *target.new.list_client_options())
+        """A first pass with small samples gives the planner something soon. No table may delay the standbys."""
+        with target.new.connect() as session:
+            databases = session.fetch_column(str, DATABASES)
+        failed = {}
+        for samples, database in itertools.product(("1", "DEFAULT"), databases):
+            with target.new.connect(database) as session:
+                session.execute(f"SET default_statistics_target = {samples}; SET lock_timeout = '5s'")
+                for table in session.fetch_column(str, _TABLES):
+                    try:
+                        session.execute(f"ANALYZE {table}")
+                    except client.Error as error:
+                        failed[client.format_error(error)] = table
+        remedy = "Run ANALYZE later. From PostgreSQL 17, a function in an index may need its own SET search_path"
+        for reason, table in failed.items():
+            problem = f"cannot analyze {table}: {reason}"
+            target.notes.append(Finding("CITUS_UPGRADE_ANALYZE_FAILED", problem, remedy).as_warning())
 
 
 class UpgradeStanza(UpgradeStep):
@@ -190,22 +222,6 @@ class UpgradeStanza(UpgradeStep):
     def apply(self, target: Upgrade) -> None:
         if target.backups:
             target.backups.run_backup_operation("stanza", JobResult, StanzaRequest(upgrade=True))
-
-
-class UnparkKept(UpgradeStep):
-    code = "CITUS_UPGRADE_KEEP"
-
-    def describe(self) -> str:
-        return f"make the data of PostgreSQL {self.old} usable again, as a way back"
-
-    def apply(self, target: Upgrade) -> None:
-        config = f"{target.old_config_dir}/{services.RETIRED_CONFIG}"
-        kept = isolate(target.old, target.kept_data_dir, config_file=config, fsync="on")
-        kept.start()
-        with kept.connect() as session:
-            metadata.unpark(session, target.journal.undo)
-        kept.stop()
-        target.save(undo=[], checksums={})
 
 
 class DeleteOld(UpgradeStep):
@@ -248,10 +264,7 @@ class Undo(UpgradeStep):
         if fs.exists(f"{old.data_dir}/global/pg_control.old"):
             fs.rename(f"{old.data_dir}/global/pg_control.old", f"{old.data_dir}/global/pg_control")
         if target.journal.checksums:
-            old.start()
-            with old.connect() as session:
-                metadata.unpark(session, target.journal.undo)
-            old.stop()
+            _unpark(target)
         target.save(progress="stopping", undo=[], checksums={})
 
 

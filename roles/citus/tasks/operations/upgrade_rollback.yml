@@ -15,8 +15,12 @@
 
 - name: Report the rollback
   ansible.builtin.fail:
-    msg: >-
-      {{ __citus_upgrade_incomplete if __citus_upgrade_problems | difference(__citus_upgrade_causes) != []
-      else '[CITUS_UPGRADE_ROLLED_BACK] All nodes run the old version again, with all data. Rerun to try again. The cause:\n- '
-      ~ (__citus_upgrade_causes or ['an earlier run was interrupted']) | join('\n- ') }}
+    msg: "{{ __citus_upgrade_incomplete if __citus_upgrade_problems | difference(__citus_upgrade_causes) != [] else __citus_rolled_back }}"
+  vars:
+    __citus_rolled_back: |-
+      [CITUS_UPGRADE_ROLLED_BACK] {{ 'All nodes run the old version again, with all data. Rerun to try again.' if ansible_limit is not defined
+      else 'The included nodes run the old version again. Run cistern.core.doctor with that version, because a group may lack its primary.' }}
+      {% for cause in __citus_upgrade_causes or ['An earlier run was interrupted'] %}
+      - {{ cause }}
+      {% endfor %}
   run_once: true
