@@ -33,8 +33,8 @@ class ActionModule(ReportingAction):
         args["node"] = module_args.build_citus_server_args(self, task_vars, args["node"])
         try:
             result = self._execute_module(module_args=args, task_vars=task_vars)
-        except AnsibleConnectionFailure as error:
-            result = {"failed": True, "msg": f"the host is unreachable: {error}"}
+        except AnsibleConnectionFailure:  # SSH's own error differs between the phases, and can be empty.
+            result = {"failed": True, "msg": "the host is unreachable"}
         if result.get("failed"):
             problem = Finding("CITUS_UPGRADE_NODE_FAILED", str(result.get("msg")))
             result = records.dump(UpgradeResult(changed=True, problems=[problem]))

@@ -64,7 +64,12 @@ def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: C
     lost = () if stage == "begin" else confirmed
     if excluded := [node.host for node in nodes if node.host not in reports and node.host not in lost]:
         problem = f"excludes {', '.join(excluded)}, but all nodes must have the same major version"
-        yield Finding("CITUS_TARGET_EXCLUDED", problem, "Remove --limit", "--limit")
+        if_lost = (
+            "replace it first, with the old postgresql_version, which the other nodes run"
+            if stage == "begin"
+            else f"confirm that with -e cistern_confirm={','.join([database, *excluded])}"
+        )
+        yield Finding("CITUS_TARGET_EXCLUDED", problem, f"Remove --limit. If a machine is lost, {if_lost}", "--limit")
     for members in split_into_groups(nodes) if stage in ("verify", "activate") and not excluded else ():
         journals = [reports[each.host].upgrade for each in members if each.host in reports]
         if not any(each and each.is_primary for each in journals):

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+from pathlib import Path
 from unittest import mock
 
 import hostile_application as hostile
@@ -139,6 +140,16 @@ def test_new_data_directory_must_not_be_in_the_old_one(cluster):
         node.spec = dataclasses.replace(node.spec, node=nested)
         problems = apply.run_rehearsal(node, check_mode=False).problems
         assert [each.code for each in problems] == ["CITUS_UPGRADE_DATA_DIR_UNUSABLE"]
+
+
+def test_refusal_names_the_leftover_instead_of_the_running_data_directory(cluster):
+    with LocalUpgrade(cluster) as upgrade:
+        node = upgrade.load(cluster.coordinator, "rehearse")
+        same = dataclasses.replace(node.spec.node, data_dir=node.journal.old_data_dir)
+        node.spec = dataclasses.replace(node.spec, node=same)
+        Path(node.kept_data_dir).mkdir()
+        (problem,) = apply.run_rehearsal(node, check_mode=False).problems
+        assert problem.code == "CITUS_UPGRADE_DATA_DIR_UNUSABLE" and node.kept_data_dir in problem.text
 
 
 def test_hard_links_roll_back_until_the_new_version_starts_and_finish_afterwards(cluster):

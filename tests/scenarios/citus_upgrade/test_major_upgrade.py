@@ -157,7 +157,7 @@ def test_upgrade_keeps_all_data_and_finishes_the_job(playbook, new, version, opt
     with psycopg.connect(**{**options, "user": user["name"], "password": user["password"]}) as connection:
         assert connection.execute("SELECT count(*) FROM notes").fetchone() == (2000,)
     assert playbook.run(version).changed == 0
-    wait_for(lambda: " 0 critical, 0 warnings" in playbook.start(version, name="doctor").communicate()[0], 180)
+    wait_for(lambda: "no problems found" in playbook.start(version, name="doctor").communicate()[0], 180)
 
 
 def test_new_version_restores_its_backup_and_fails_over(playbook, new, version, options, contents):

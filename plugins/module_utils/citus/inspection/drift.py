@@ -115,7 +115,9 @@ def describe_node(server: Server) -> NodeDrift:
     if (moved := check_etcd_hosts(spec, state)) and _is_etcd_available(server):
         return replace(report, refused=[moved])
     awaits_patroni = member is not None and not member.is_managed
-    notes = format_all(list_warnings(spec, state))
+    # An upgrade masks the old units on purpose.
+    is_upgrading = report.upgrade and report.upgrade.progress != "active"
+    notes = [] if is_upgrading else format_all(list_warnings(spec, state))
     return replace(report, differs=bool(steps) or awaits_patroni, notes=notes, differences=describe_steps(steps))
 
 

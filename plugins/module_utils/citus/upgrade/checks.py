@@ -36,9 +36,12 @@ def find_problems(spec: UpgradeSpec, state: UpgradeState, now: float) -> Iterato
         problem = f"the inventory omits {_join(state.unknown_nodes)}, which would keep the old version"
         yield Finding("CITUS_NODE_NOT_IN_INVENTORY", problem, "Add these nodes to the inventory, or remove them first")
     if not state.is_target_free:
-        problem = f"{node.data_dir} is a mount point or a link, contains other files, or is in the old data directory"
-        remedy = "Set citus_data_dir to a new directory outside the old one, or move the files away"
+        problem = f"{node.data_dir} is a mount point or a link, or is in the old data directory or contains it"
+        remedy = "Set citus_data_dir to a new directory outside the old one"
         yield Finding("CITUS_UPGRADE_DATA_DIR_UNUSABLE", problem, remedy)
+    elif state.leftover:
+        problem = f"the upgrade must create {state.leftover}, which exists, perhaps from an earlier upgrade"
+        yield Finding("CITUS_UPGRADE_DATA_DIR_UNUSABLE", problem, "Move that directory away")
     needed = SPARE_BYTES + (0 if spec.link else state.data_bytes)
     if state.free_bytes < needed:
         problem = f"{node.data_dir} has {format_pg_size(state.free_bytes)} free, but needs {format_pg_size(needed)}"

@@ -75,6 +75,8 @@ class UpgradeState:
     # Whether the new data directory can be created by renaming another one, and can share files with the old one.
     is_target_free: bool = True
     can_link: bool = True
+    # A directory that the upgrade would create, but that has files or exists already.
+    leftover: str = ""
     # The members of Patroni and of the Citus cluster that the inventory omits.
     unknown_nodes: list[str] = field(default_factory=list)
     # Only the coordinator has these.
@@ -92,10 +94,11 @@ def observe_upgrade(node: Upgrade) -> UpgradeState:
         problem = f"PostgreSQL {node.journal.old_version} accepts no queries: {client.format_error(error)}"
         remedy = f"Repair it with postgresql_version: '{node.journal.old_version}'"
         raise Refused(Finding("CITUS_NODE_UNREACHABLE", problem, remedy)) from error
-    is_occupied = fs.exists(node.kept_data_dir) if node.keeps_path else inspect_data_directory(target).has_files
+    created = node.kept_data_dir if node.keeps_path else target
+    is_occupied = fs.exists(created) if node.keeps_path else inspect_data_directory(created).has_files
     # Deleting the old data directory must not delete the new one, and the other way round.
     paths = [fs.realpath(target), fs.realpath(node.old.data_dir)]
-    is_occupied |= not node.keeps_path and os.path.commonpath(paths) in paths
+    is_nested = not node.keeps_path and os.path.commonpath(paths) in paths
     controls = fs.glob(f"{node.share_dir}/extension/*.control")
     members = api.list_registered_members(node.old_patroni_config) if spec.patroni else []
     hosts = map_endpoints_to_hosts(node.spec.nodes)
@@ -104,7 +107,8 @@ def observe_upgrade(node: Upgrade) -> UpgradeState:
         data_bytes=size,
         free_bytes=fs.read_free_bytes(node.runner.work),
         available=[os.path.basename(path).removesuffix(".control") for path in controls] or None,
-        is_target_free=not (is_occupied or fs.islink(target) or is_mount_point(target)),
+        is_target_free=not (is_nested or fs.islink(target) or is_mount_point(target)),
+        leftover=created if is_occupied else "",
         can_link=fs.statvfs(node.runner.work).f_fsid == fs.statvfs(node.old.data_dir).f_fsid,
         unknown_nodes=[each.member for each in members if each.member not in hosts.values()],
     )

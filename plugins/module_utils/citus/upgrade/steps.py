@@ -198,7 +198,7 @@ class Analyze(UpgradeStep):
         """A first pass with small samples gives the planner something soon. No table may delay the standbys."""
         with target.new.connect() as session:
             databases = session.fetch_column(str, DATABASES)
-        failed = {}
+        failed: dict[str, set[str]] = {}
         for samples, database in itertools.product(("1", "DEFAULT"), databases):
             with target.new.connect(database) as session:
                 session.execute(f"SET default_statistics_target = {samples}; SET lock_timeout = '5s'")
@@ -206,10 +206,11 @@ class Analyze(UpgradeStep):
                     try:
                         session.execute(f"ANALYZE {table}")
                     except client.Error as error:
-                        failed[client.format_error(error)] = table
+                        failed.setdefault(client.format_error(error), set()).add(table)
         remedy = "Run ANALYZE later. From PostgreSQL 17, a function in an index may need its own SET search_path"
-        for reason, table in failed.items():
-            problem = f"cannot analyze {table}: {reason}"
+        for reason, tables in failed.items():
+            others = f" and {len(tables) - 1} more tables or shards" if len(tables) > 1 else ""
+            problem = f"cannot analyze {min(tables)}{others}: {reason}"
             target.notes.append(Finding("CITUS_UPGRADE_ANALYZE_FAILED", problem, remedy).as_warning())
 
 
