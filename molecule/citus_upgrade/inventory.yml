@@ -1,5 +1,5 @@
 # A coordinator and a worker, each with a standby. `repository` serves the packages, and runs the application's proxy and Prometheus.
-# Debian 13 is upgraded from PostgreSQL 15 to 17. `lab_suite: forky` selects 17 and 18 with Citus 14, if Debian testing's 18 is recent enough.
+# Debian 13 is upgraded from PostgreSQL 15 to 17. The suite forky selects 17 and 18 with Citus 14, if Debian testing's 18 is recent enough.
 all:
   vars:
     lab_network: citus-upgrade
