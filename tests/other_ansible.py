@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Run the tests that depend on Ansible's behavior with the oldest supported release, or with the newest.
+"""Run the tests that depend on Ansible's behavior with the oldest supported release, the newest, or `devel`.
 
 Each release has its own Python and environment in lab/.state. Further arguments go to pytest, instead of the default
 test paths.
@@ -22,8 +22,10 @@ import conda  # noqa: E402 - requires the path above
 class Release:
     python: str
     packages: tuple[str, ...]
+    core: str = ""
 
 
+DEVEL_ARCHIVE = "https://github.com/ansible/ansible/archive/devel.tar.gz"
 RELEASES = {
     # The versions in Ubuntu 24.04.
     "oldest": Release(
@@ -31,6 +33,8 @@ RELEASES = {
         packages=("ansible==9.2.0", "ansible-core==2.16.3", "cryptography==41.0.7", "jinja2==3.1.2", "pyyaml==6.0.1"),
     ),
     "newest": Release(python="3.13", packages=("ansible", "ansible-core")),
+    # It replaces the ansible-core of the package ansible. ANSIBLE_DEVEL_SOURCE selects another archive or a checkout.
+    "devel": Release(python="3.14", packages=("ansible",), core=os.environ.get("ANSIBLE_DEVEL_SOURCE", DEVEL_ARCHIVE)),
 }
 # The other packages keep their locked versions, so that a failure points to Ansible.
 LOCKED = (
@@ -63,6 +67,8 @@ def install(name: str) -> Path:
             subprocess.run([python, "-m", "venv", "--clear", venv], check=True)
         options = ["--quiet", "--no-compile", "--upgrade"]
         subprocess.run([venv / "bin/pip", "install", *options, *release.packages, *pins], check=True)
+        if release.core:
+            subprocess.run([venv / "bin/pip", "install", *options, release.core], check=True)
     return venv / "bin"
 
 

@@ -92,6 +92,18 @@ jobs:
           path: ${{ env.LOGS }}
           include-hidden-files: true
 
+  ansible-devel:
+    name: Ansible's development version on Ubuntu 24.04
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+      - name: Install micromamba, which provides another version of Python
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476  # v3.0.0
+      - run: make setup-test
+      - run: sudo --preserve-env env "PATH=$PATH" .venv/bin/python tests/other_ansible.py devel
+
   soak:
     name: soak of ${{ matrix.stack }} on ${{ matrix.stack == 'citus' && 'Debian 13' || 'Debian 12' }}
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

@@ -6,7 +6,6 @@ collection's directory is read-only, or PYTHONDONTWRITEBYTECODE is set, Python w
 
 from __future__ import annotations
 
-import gc
 import importlib.util
 import os
 import sys
@@ -30,5 +29,3 @@ class LibraryFinder:
 _FINDERS = [type(finder).__name__ for finder in sys.meta_path]
 if "_AnsibleCollectionFinder" in _FINDERS:
     sys.meta_path.insert(_FINDERS.index("_AnsibleCollectionFinder"), LibraryFinder())
-# Importing the libraries and packing a module create many objects and little garbage.
-gc.set_threshold(100_000)

@@ -1,15 +1,19 @@
 """Every use of Ansible's internals, and every difference between its versions. Review this file for each release.
 
+INTERNALS lists those uses, including the few in other files. The first task of a run checks that all of them exist.
+
 ansible-core 2.19 introduced data tagging: only strings that are tagged as trusted are templates, and templates keep
 their types. Earlier versions evaluate every string that is not marked unsafe, and most string operations in Python drop
 that mark. They mark the results of actions and lookups themselves; other text needs mark_as_literal().
 
-Unsupported versions must be able to import this file, so that require_supported_ansible() reports the only error.
+Every version of Ansible must be able to import this file, so that require_supported_ansible() reports the only error.
 """
 
 from __future__ import annotations
 
+import contextlib
 import functools
+import importlib
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -19,29 +23,71 @@ import jinja2
 from ansible import constants, release
 from ansible import template as templating
 from ansible.errors import AnsibleError, AnsibleLookupError, AnsibleUndefinedVariable
-from ansible.parsing import vault
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
-from ansible.plugins.loader import filter_loader, test_loader
 from ansible.template import Templar
-from ansible.utils.display import Display
-from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path
 
 VERSION = tuple(int(part) for part in release.__version__.split(".")[:2])
 IS_SUPPORTED = VERSION >= (2, 16)
 HAS_DATA_TAGGING = VERSION >= (2, 19)
 
-_import_failure = ""
-if HAS_DATA_TAGGING:
-    try:
+# {a module, "action" or "hostvars": attribute paths}. "action" and "hostvars" are the objects of a running task.
+INTERNALS = {
+    "action": (
+        # What any action plugin uses.
+        *("_display", "_loader", "_templar", "_find_needle"),
+        *("_task.args", "_task.check_mode", "_task.delegate_to", "_task.diff", "_task.no_log", "_task.tags"),
+        # Without the environment and the play, installing python3-redis would add a task to every run.
+        *("_task.environment", "_task.get_loader", "_task.get_play", "_task.get_search_path"),
+        # action/deployment_lock.py forks the worker, and reconnects to renew its lease.
+        *("_connection.close", "_connection._shell.tmpdir"),
+        # Encrypting with the run's Vault password has no public interface.
+        "_loader._vault.encrypt",
+    ),
+    # Other hosts' play and role variables.
+    "hostvars": (
+        *("raw_get", "_variable_manager.get_vars", "_variable_manager._loader"),
+        *("_variable_manager._inventory._sources", "_variable_manager._nonpersistent_fact_cache"),
+    ),
+    "ansible.vars.plugins": ("get_vars_from_inventory_sources", "get_vars_from_path"),
+    # The lock's holder and the doctor's fixes repeat the run's command line.
+    "ansible.context": ("CLIARGS",),
+    # Overridden in common/action.py and callback/steps.py.
+    "ansible.plugins.action": ("ActionBase._execute_module", "ActionBase._low_level_execute_command"),
+    "ansible.plugins.callback": ("CallbackBase._dump_results",),
+    # module_utils/host/module.py replaces the attribute no_log, which this method reads on the host.
+    "ansible.module_utils.basic": ("AnsibleModule._log_invocation",),
+}
+TAGGED_INTERNALS = {
+    "action": ("_templar._engine.template",),
+    "ansible._internal._task": ("TaskContext.current",),
+    "ansible._internal._templating._engine": ("TemplateMode.ALWAYS_FINALIZE",),
+}
+UNTAGGED_INTERNALS = {
+    "action": ("_loader._get_file_contents", "_templar._loader"),
+    "ansible.executor.process.worker": ("current_worker",),
+    "ansible.parsing.yaml.objects": ("AnsibleVaultEncryptedUnicode",),
+    "ansible.template": ("AnsibleEnvironment.concat", "AnsibleNativeEnvironment", "_ansible_finalize"),
+    "ansible.utils.unsafe_proxy": ("AnsibleUnsafe", "wrap_var"),
+}
+# A run works without these: the file and line in errors, a callback's result before 2.19, the action's permission to
+# run without a connection or in check mode, and the name before which plugin_utils/__init__.py places its import hook.
+OPTIONAL_INTERNALS = (
+    *("Origin", "ansible_pos", "_host", "_result", "_requires_connection", "_supports_check_mode"),
+    "_AnsibleCollectionFinder",
+)
+
+# require_supported_ansible() reports a missing name.
+with contextlib.suppress(ImportError):
+    from ansible.vars.plugins import get_vars_from_inventory_sources, get_vars_from_path
+
+    if HAS_DATA_TAGGING:
         from ansible._internal._task import TaskContext
         from ansible._internal._templating._engine import TemplateMode
-    except ImportError as import_error:
-        _import_failure = str(import_error)
-else:
-    from ansible.executor.process import worker
-    from ansible.parsing.yaml.objects import AnsibleVaultEncryptedUnicode
-    from ansible.utils.unsafe_proxy import AnsibleUnsafe, wrap_var
+    else:
+        from ansible.executor.process import worker
+        from ansible.parsing.yaml.objects import AnsibleVaultEncryptedUnicode
+        from ansible.utils.unsafe_proxy import AnsibleUnsafe, wrap_var
 
 try:
     from ansible._internal._datatag._tags import Origin
@@ -59,19 +105,33 @@ _TEMPLATE_FILE_OPTIONS = {"escape_backslashes": False, "overrides": {"trim_block
 _UNDEFINED_REASON = re.compile(r"'\w+' is undefined|'?[\w.]+ object'? has no (?:attribute '[^']*'|element \d+)")
 
 
-def require_supported_ansible() -> None:
-    """Raise AnsibleLookupError, which Ansible does not reword in a lookup, if the roles cannot run safely."""
+def _find_missing_internals(objects: Mapping[str, object]) -> Iterator[str]:
+    for table in (INTERNALS, TAGGED_INTERNALS if HAS_DATA_TAGGING else UNTAGGED_INTERNALS):
+        for owner, paths in table.items():
+            for path in paths if "." in owner or objects.get(owner) is not None else ():
+                try:
+                    root = importlib.import_module(owner) if "." in owner else objects[owner]
+                    functools.reduce(getattr, path.split("."), root)
+                except (ImportError, AttributeError):
+                    yield f"{owner}.{path}"
+
+
+def require_supported_ansible(**objects: object) -> None:
+    """Raise AnsibleLookupError, which Ansible does not reword in a lookup, if the roles cannot run safely.
+
+    `objects` are the "action" and "hostvars" of INTERNALS, if the caller has them.
+    """
     if not IS_SUPPORTED:
         raise AnsibleLookupError(
             f"[ANSIBLE_VERSION_UNSUPPORTED] cistern.core requires ansible-core 2.16 or later, and this is "
             f"{release.__version__}. Install a newer one with: sudo apt install python3-venv && "
             "python3 -m venv ~/ansible && . ~/ansible/bin/activate && pip install --upgrade ansible"
         )
-    if _import_failure:
+    if missing := [*_find_missing_internals(objects)]:
         raise AnsibleLookupError(
-            f"[ANSIBLE_INTERNALS_CHANGED] ansible-core {release.__version__} lacks an internal interface that "
-            f"cistern.core needs: {_import_failure}. Upgrade cistern.core, or install a version of ansible-core from "
-            "the support table in its README"
+            f"[ANSIBLE_INTERNALS_CHANGED] ansible-core {release.__version__} lacks internal interfaces that "
+            f"cistern.core needs: {', '.join(missing)}. Upgrade cistern.core, or install a version of ansible-core "
+            "that docs/concepts/support.md lists"
         )
     if not HAS_DATA_TAGGING and constants.DEFAULT_ALLOW_UNSAFE_LOOKUPS:
         raise AnsibleLookupError(
@@ -141,13 +201,6 @@ def look_up_template(templar: Templar, name: str, search_path: list[str], litera
     return str(create_evaluators(templar).create(variables)(trust_as_template(text)) or "")
 
 
-def remove_unrequested_traceback(result: TaskData) -> TaskData:
-    """Return an action's result without a traceback, which versions before 2.19 announce above every error."""
-    if HAS_DATA_TAGGING or Display().verbosity >= 3:
-        return result
-    return {key: value for key, value in result.items() if key != "exception"}
-
-
 def describe_module_crash(result: Variables) -> str:
     """Return the last error of a module that has ended without a result of its own, or "" for any other failure."""
     if not result.get("failed"):
@@ -171,25 +224,16 @@ def unpack_callback_result(result: Any) -> tuple[str, Variables]:
     return (result.host.get_name(), result.result) if HAS_DATA_TAGGING else (result._host.get_name(), result._result)
 
 
-def preload_jinja_plugins() -> None:
-    """Load Jinja's built-in filters and tests before Ansible forks, so that each worker need not load them again."""
-    if IS_SUPPORTED:
-        filter_loader.get("bool")
-        test_loader.get("match")
-
-
-def get_vault(loader: DataLoader) -> vault.VaultLib:
+def get_vault(loader: DataLoader) -> Any:
     """Return the VaultLib of a DataLoader. Its `secrets` are the run's Vault passwords, and the first one encrypts."""
     return loader._vault
 
 
-def decrypt_vault(data: bytes) -> bytes | None:
-    """Return the plain content of a vault-encrypted file, or None if the run has no password for it."""
+def read_vault_file(path: str) -> bytes | None:
+    """Return a vault-encrypted text file as the `unvault` lookup does, or None if the run has no password for it."""
+    task = _get_running_task()
     try:
-        if not HAS_DATA_TAGGING:
-            return get_vault(worker.current_worker._loader).decrypt(data) if worker.current_worker else None
-        context = vault.VaultSecretsContext.current(optional=True)
-        return vault.VaultLib(context.secrets).decrypt(data) if context else None
+        return read_text_file(task.get_loader(), path).encode(errors="surrogateescape") if task else None
     except AnsibleError:
         return None
 
@@ -268,7 +312,7 @@ class TaskVariableSource:
     """
 
     def __init__(self, templar: Templar, task_vars: Variables) -> None:
-        require_supported_ansible()
+        require_supported_ansible(hostvars=task_vars.get("hostvars"))
         self.current = task_vars
         self._evaluators = create_evaluators(templar)
         self._manager = task_vars["hostvars"]._variable_manager

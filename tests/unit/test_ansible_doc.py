@@ -23,7 +23,8 @@ FILTERS = {
     for path in sorted(ROOT.glob("plugins/filter/*.py"))
     for name, function in importlib.import_module(NAME + path.stem).FilterModule().filters().items()
 }
-ACTIONS = sorted(path.stem for path in ROOT.glob("plugins/action/*.py"))
+# meta/runtime.yml routes other modules to `plain` and `report`.
+ACTIONS = sorted({path.stem for path in ROOT.glob("plugins/action/*.py")} - {"plain", "report"})
 NAMES = {
     "module": sorted({*ACTIONS, *(path.stem for path in ROOT.glob("plugins/modules/*.py"))}),
     "filter": sorted(FILTERS),

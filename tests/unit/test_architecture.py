@@ -7,7 +7,10 @@ from pathlib import Path
 
 import pytest
 import syntax_trees
+from ansible.plugins.action import ActionBase
+from ansible.plugins.callback import CallbackBase
 from ansible_collections.cistern.core.plugins.module_utils.host import secrets
+from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from fast_yaml import load_yaml
 
@@ -132,6 +135,27 @@ def test_only_ansible_compat_uses_the_internals_of_ansible():
         r"ansible\._internal|raw_get|_variable_manager|\._engine\b|\._shell\.tmpdir|\._vault\b|get_play\(|task\.environment"
     )
     assert [path.name for path in modules() if pattern.search(path.read_text("utf-8"))] == ["ansible_compat.py"]
+
+
+def test_ansible_compat_lists_every_private_name_of_ansible_that_is_used():
+    """A private name belongs to Ansible if a plugin uses it without defining it, or if Ansible's classes have it."""
+    used, defined = set(), {"_exit", "_asdict", "_replace", "_fields"}  # the standard library's
+    for node in (node for path, parts in modules().items() if parts[0] != "module_utils" for node in walk(path)):
+        if isinstance(node, ast.Attribute):
+            (used if isinstance(node.ctx, ast.Load) else defined).add(node.attr)
+        elif isinstance(node, (ast.FunctionDef, ast.Name)):
+            defined.add(getattr(node, "name", None) or node.id)
+    foreign = (used - defined) | ((used | defined) & {*dir(ActionBase), *dir(CallbackBase)})
+    tables = (ansible_compat.INTERNALS, ansible_compat.TAGGED_INTERNALS, ansible_compat.UNTAGGED_INTERNALS)
+    listed = {name for table in tables for paths in table.values() for path in paths for name in path.split(".")}
+    assert {name for name in foreign if re.match("_[a-z]", name)} - listed - {
+        *ansible_compat.OPTIONAL_INTERNALS
+    } == set()
+
+
+def test_no_plugin_changes_the_garbage_collector_of_ansible():
+    on_controller = [path for path, parts in modules().items() if parts[0] not in ("module_utils", "modules")]
+    assert [path.name for path in on_controller if re.search(r"\bgc\.", path.read_text("utf-8"))] == []
 
 
 def test_package_init_files_are_empty_apart_from_the_import_hooks():

@@ -25,6 +25,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor import report 
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import adoption_files
 from doctor_cases import CASES as DOCTOR_CASES
 from doctor_cases import select_baseline
+from fast_yaml import load_yaml
 from hostile_text import MARKER, TEXT, assert_printable, evaluate_yaml, remove_quoted_text, split_words
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
@@ -228,7 +229,9 @@ def test_module_output_keeps_everything_but_control_characters(text):
 
 @pytest.mark.parametrize("path", sorted(ROOT.glob("plugins/modules/*.py")), ids=lambda path: path.stem)
 def test_output_of_every_module_is_escaped(path):
-    plugin = importlib.import_module(f"ansible_collections.cistern.core.plugins.action.{path.stem}")
+    routes = load_yaml((ROOT / "meta/runtime.yml").read_text(encoding="utf-8"))["plugin_routing"]["modules"]
+    name = routes.get(path.stem, {}).get("action_plugin", path.stem).removeprefix("cistern.core.")
+    plugin = importlib.import_module(f"ansible_collections.cistern.core.plugins.action.{name}")
     assert issubclass(plugin.ActionModule, action.Action)
 
 

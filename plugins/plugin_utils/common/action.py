@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import contextlib
 import contextvars
-import gc
 import json
 import os
 import re
@@ -19,7 +18,7 @@ from ...module_utils.host import fs
 from ...module_utils.host.findings import Finding, strip_code
 from ...module_utils.host.quoting import escape_unprintable
 from .. import ansible_compat
-from ..ansible_compat import TaskData, Unchecked, Variables, remove_unrequested_traceback, require_supported_ansible
+from ..ansible_compat import TaskData, Unchecked, Variables, require_supported_ansible
 from .leases import LeaseLedger
 from .results import list_reported_notes
 
@@ -76,14 +75,12 @@ class Action(ActionBase):
     """
 
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
-        require_supported_ansible()
-        # This worker is a fork of Ansible's main process. Each full garbage collection would copy the inherited heap.
-        gc.freeze()
+        require_supported_ansible(action=self, hostvars=task_vars.get("hostvars"))
         super().run(tmp, task_vars)
         ledger, host = LeaseLedger(), self._task.delegate_to or task_vars["inventory_hostname"]
         if loss := ledger.find_loss(host):
             return {"failed": True, "msg": str(loss)}
-        result = remove_unrequested_traceback(self.execute(dict(self._task.args), task_vars))
+        result = self.execute(dict(self._task.args), task_vars)
         # The next task may be one of Ansible's own, which does not check the lock.
         if not (result.get("failed") or result.get("unreachable")) and (loss := ledger.find_loss(host)):
             return {**result, "failed": True, "msg": str(loss)}

@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from ...module_utils.host.certificate import CA_MISSING, OTHER_CA, UNTRUSTED
 from ...module_utils.host.findings import Finding, Severity
-from ..ansible_compat import Unchecked, decrypt_vault
+from ..ansible_compat import Unchecked, read_vault_file
 
 if TYPE_CHECKING:
     from cryptography import x509
@@ -141,7 +141,7 @@ def read_text_file(path: pathlib.Path) -> str:
 def read_private_key(path: pathlib.Path) -> bytes | None:
     """Return a key file's content without vault encryption, or None if this run cannot decrypt and thus use it."""
     data = path.read_bytes()
-    return decrypt_vault(data) if data.startswith(VAULT_HEADER) else data
+    return read_vault_file(str(path.absolute())) if data.startswith(VAULT_HEADER) else data
 
 
 def read_signing_ca(directory: str, certificate: str = "") -> str:

@@ -11,15 +11,11 @@ from ...module_utils.host import records
 from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.host.formatting import format_count
 from ...module_utils.host.quoting import escape_unprintable
-from .. import ansible_compat
 from ..ansible_compat import TaskData, Variables
 from . import hostvars, run_variables
 from .action import Action
 from .hostvars import HostVariables
 from .results import Register
-
-# Every role starts with a check, and Ansible imports its action before it forks the workers of later tasks.
-ansible_compat.preload_jinja_plugins()
 
 # Refusals that result from the data on the servers. The inventory may be valid.
 DATA_SAFETY_CODES = {

@@ -2,10 +2,12 @@
 
 import runpy
 import sys
+from unittest import mock
 
 import pytest
 from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
+from ansible.plugins.action import ActionBase
 from ansible.template import Templar
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat as compat
 from hostile_text import FRAGMENTS
@@ -48,3 +50,12 @@ def test_missing_internal_module_is_reported_by_the_version_check(module, monkey
     loaded = runpy.run_path(compat.__file__)
     with pytest.raises(AnsibleError, match=f"ANSIBLE_INTERNALS_CHANGED.*{compat.release.__version__}.*{module}"):
         loaded["require_supported_ansible"]()
+
+
+def test_all_missing_internals_are_reported_in_one_error(monkeypatch):
+    monkeypatch.delattr(ActionBase, "_execute_module")
+    action, hostvars = mock.Mock(), mock.Mock()
+    del action._connection._shell, hostvars._variable_manager._inventory
+    with pytest.raises(AnsibleError, match="ANSIBLE_INTERNALS_CHANGED") as error:
+        compat.require_supported_ansible(action=action, hostvars=hostvars)
+    assert all(name in str(error.value) for name in ("_execute_module", "_shell", "_inventory"))

@@ -16,7 +16,6 @@ STEP = EnableUnit("a.service")
 
 def test_progress_and_failed_results_contain_no_step_code(monkeypatch):
     monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
-    monkeypatch.setattr("gc.freeze", lambda: None)
     task = mock.Mock(args={}, async_val=0, check_mode=False, no_log=False)
     action = PollingAction(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock(), None)
     action._display = mock.Mock()
@@ -32,7 +31,6 @@ def test_progress_and_failed_results_contain_no_step_code(monkeypatch):
 @pytest.mark.parametrize(("check_mode", "prefix"), [(True, "would "), (False, "")])
 def test_dry_run_words_its_steps_as_a_prediction(monkeypatch, check_mode, prefix):
     monkeypatch.delenv("CISTERN_STEP_CODES", raising=False)
-    monkeypatch.setattr("gc.freeze", lambda: None)
     task = mock.Mock(args={}, async_val=0, check_mode=check_mode, no_log=False)
     action = ReportingAction(task, mock.Mock(), mock.Mock(), mock.Mock(), mock.Mock(), None)
     action._execute_module = mock.Mock(return_value={"steps": [str(STEP)]})

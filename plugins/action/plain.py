@@ -1,4 +1,4 @@
-"""Run the module of the same name."""
+"""Run a module that meta/runtime.yml routes here, and print nothing."""
 
 from ..plugin_utils.common.action import Action
 

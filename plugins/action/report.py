@@ -1,4 +1,4 @@
-"""Run the module of the same name, and print its steps."""
+"""Run a module that meta/runtime.yml routes here, and print its steps."""
 
 from ..plugin_utils.common.action import ReportingAction
 
