@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 import re
 import subprocess
+from collections.abc import Sequence
 
 from . import fs, secrets
+from .findings import Finding
 
 SECONDS = 5
 LINES = 8
@@ -14,6 +17,11 @@ LINES = 8
 IDLE_LINE = "INFO: (no action|Lock owner)"
 # The number of a journal's last lines in which to look for other lines.
 JOURNAL_LINES = 5000
+# The process and the time, with which Redis and PostgreSQL begin a line.
+_PREFIX = re.compile(r"^(\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ [-.*#]|\d+-\d+-\d+ [\d:.]+ \S+ \[\d+\]) ")
+_ERROR = re.compile(
+    r"(?i)^\[\w+\] |\b(error|fatal|panic|fail\w*|can ?not|can't|could not|unable|denied|invalid|bad|wrong|short read)\b"
+)
 
 
 def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -> str:
@@ -56,3 +64,23 @@ def extract_last_lines(text: str) -> list[str]:
     """Return the last non-blank lines, truncated and with secrets masked."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     return [secrets.mask_log_line(line)[:300] for line in lines[-LINES:]]
+
+
+def find_cause(lines: Sequence[str]) -> str:
+    """Return the log line that explains why a program has ended, without its time, or "" if none reports an error.
+
+    It is the first of the last consecutive errors. The program has survived earlier ones, and warnings.
+    """
+    texts = [_PREFIX.sub("", line) for line in lines if not re.search("WARNING|HINT:|DETAIL:", line)]
+    groups = itertools.groupby(texts, lambda text: bool(_ERROR.search(text)))
+    return ["", *(next(group) for is_error, group in groups if is_error)][-1]
+
+
+def find_excerpt(error: BaseException | None) -> list[str]:
+    """Return the value `log` of the finding in an exception, or in the exceptions that led to it."""
+    while error:
+        for each in error.args:
+            if isinstance(each, Finding) and isinstance(lines := each.values.get("log"), list):
+                return lines
+        error = error.__cause__ or error.__context__
+    return []

@@ -19,7 +19,7 @@ from urllib.parse import quote, quote_plus
 
 from ansible.module_utils import basic
 
-from . import interruption, privileges, records
+from . import interruption, logs, privileges, records
 from .findings import Finding
 from .secrets import HIDDEN
 
@@ -102,6 +102,8 @@ class AnsibleModule(basic.AnsibleModule, Generic[Options]):
         """Fail with a Finding or an exception that carries findings. The other arguments are as in exit_json()."""
         data = {**records.dump(result or {}), **records.dump(fields), "msg": str(msg)}
         data["changed"] = self._has_begun_changes or fields.get("changed", False)
+        if excerpt := logs.find_excerpt(sys.exc_info()[1]):
+            data["log"] = excerpt  # Ansible prints `msg` twice.
         if sys.exc_info()[1]:
             # Ansible would add the traceback itself, after the masking.
             data["exception"] = traceback.format_exc()

@@ -9,9 +9,9 @@ import re
 import subprocess
 import time
 from collections.abc import Callable, Iterable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
-from . import fs, logs, unit_paths, wait
+from . import fs, logs, secrets, unit_paths, wait
 from .claims import processes
 from .findings import Finding
 
@@ -22,6 +22,9 @@ DAEMON_RELOAD_SECONDS = 3
 QUERY_TIMEOUT_SECONDS = 120
 # Database units have no timeouts of their own, and loading or saving a large data set takes minutes.
 JOB_TIMEOUT_SECONDS = 3600
+# systemd's messages about every start and every failure, and about how a process has ended (src/core/job.c, unit.c).
+_ROUTINE_LINE = re.compile(r"(Starting|Started|Stopping|Stopped|Failed to start) |\S+: (Failed with result|Consumed) ")
+_EXIT_LINE = re.compile(r"\S+: (Main|Control) process exited, ")
 # Redis sends its first status as soon as it has parsed its configuration, before it loads any data
 # (redisSupervisedSystemd in src/server.c). A process that has been silent for this long never will.
 NOTIFICATION_SECONDS = 30
@@ -240,7 +243,7 @@ def clear_failure(unit: str) -> None:
 def run_systemctl(
     operation: str, *units: str, seconds: float | None = JOB_TIMEOUT_SECONDS, notifies: bool = False
 ) -> None:
-    """Run a systemctl command. Raises RuntimeError with the unit's last journal lines if it fails.
+    """Run a systemctl command. Raises RuntimeError if it fails, with the unit's journal lines in the value `log`.
 
     After a failed start, the unit is stopped. Otherwise systemd would keep restarting it, possibly on another server's
     port or data.
@@ -256,12 +259,36 @@ def run_systemctl(
     process = _call_systemctl(operation, *units, seconds=seconds, watch=watch)
     if process.returncode == 0:
         return
-    message = process.stderr.strip()
-    if units:
-        message += "\n" + read_journal_tail(units[0])
+    lines = _read_journal_of_last_start(units[0]) if units else []
     if was_stopped:
         _call_systemctl("stop", *units)
-    raise RuntimeError(Finding("UNIT_SYSTEMCTL_FAILED", f"systemctl {operation} {' '.join(units)} failed: {message}"))
+    # systemctl explains a refusal itself, but refers to the journal if a job has run.
+    if operation in ("start", "restart") and lines and "Job for " in process.stderr:
+        raise RuntimeError(_explain_failed_start(units[0], [], lines))
+    problem = f"systemctl {operation} {' '.join(units)} failed: {process.stderr.strip()}"
+    raise RuntimeError(Finding("UNIT_SYSTEMCTL_FAILED", problem, values={"log": lines}))
+
+
+def _read_journal_of_last_start(unit: str) -> list[str]:
+    lines = [secrets.mask_log_line(line) for line in read_journal_tail(unit).splitlines() if line.strip()]
+    first = max((index for index, line in enumerate(lines) if line.startswith("Starting ")), default=0)
+    return [line for line in lines[first:] if not _ROUTINE_LINE.match(line)]
+
+
+def _explain_failed_start(unit: str, log: list[str], journal: list[str]) -> Finding:
+    lines = [*dict.fromkeys([*log, *journal])]  # pg_ctlcluster copies the log to the journal.
+    output = [line for line in lines if not _EXIT_LINE.match(line)] or lines
+    cause = logs.find_cause(log) or logs.find_cause(output) or output[-1]
+    remedy = f"For a diagnosis, run cistern.core.doctor, or `journalctl -u {unit}` on the host"
+    return Finding("UNIT_SYSTEMCTL_FAILED", cause, remedy, values={"log": lines})
+
+
+def explain_failed_rollback(code: str, first: Exception, second: Exception) -> Finding:
+    """Return the error for a server that has started with neither its new nor its previous configuration."""
+    cause, other = (Finding.from_error(code, error) for error in (first, second))
+    reason = "" if other.problem == cause.problem else f": {other.problem}"
+    outcome = f"The server is down, because it does not start with its previous configuration either{reason}"
+    return replace(cause, code=code, problem=f"{cause.problem.removesuffix('.')}. {outcome}")
 
 
 # -- Start a systemd service and, if it fails, report the errors from its own log file, which the journal lacks.
@@ -277,7 +304,7 @@ def start_or_restart_unit(
 ) -> None:
     """Start or restart a systemd unit. `seconds` and `notifies` are as in run_systemctl().
 
-    On failure, raise RuntimeError with systemd's error and the lines that were added to `log`, with secrets masked.
+    On failure, raise RuntimeError with the cause. The value `log` also has the lines that were added to the file `log`.
     If the service's configuration names the log, pass the service's `user` to read it with that user's permissions.
     """
     before = _get_log_size(log, user)
@@ -285,8 +312,10 @@ def start_or_restart_unit(
         run_systemctl(operation, unit, seconds=seconds, notifies=notifies)
     except RuntimeError as error:
         cause = Finding.from_error("UNIT_SYSTEMCTL_FAILED", error)
-        lines = [cause.text, *_read_new_log_lines(log, user, before)]
-        raise type(error)(Finding(cause.code, "\n".join(lines))) from error
+        added, journal = _read_new_log_lines(log, user, before), logs.find_excerpt(error)
+        if added and cause.code == "UNIT_SYSTEMCTL_FAILED":
+            raise type(error)(_explain_failed_start(unit, added, journal)) from error
+        raise type(error)(replace(cause, values={"log": [*added, *journal]})) from error
 
 
 def _get_log_size(log: str, user: str | None) -> int:

@@ -1,36 +1,84 @@
-"""The error for a server that fails to start includes the reason from its log."""
+"""The error for a server that fails to start begins with the cause, and the module returns the log once."""
+
+import subprocess
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 
+# From Debian 12's systemd, Redis and PostgreSQL.
+EARLIER_START = ["Starting a.service - Store...", "an old error", "Stopped a.service - Store."]
+EXIT = "a.service: Main process exited, code=exited, status=1/FAILURE"
+ENDING = [EXIT, "a.service: Failed with result 'exit-code'.", "Failed to start a.service - Store."]
+REDIS = """\
+704:M 04 Jan 2027 20:13:59.360 # Server can't set maximum open files to 70032 because of OS error: Not permitted.
+704:M 04 Jan 2027 20:13:59.360 * monotonic clock: POSIX clock_gettime
+704:M 04 Jan 2027 20:13:59.360 # WARNING Memory overcommit must be enabled! Without it, a background save may fail
+704:M 04 Jan 2027 20:13:59.360 # Warning: Could not create server TCP listening socket 127.0.0.1:6379: bind: Address
+704:M 04 Jan 2027 20:13:59.360 # Failed listening on port 6379 (TCP), aborting.
+"""
+POSTGRESQL = """\
+2027-01-04 20:13:59.360 UTC [81] LOG:  starting PostgreSQL 15.15
+2027-01-04 20:13:59.360 UTC [81] FATAL:  could not map anonymous shared memory: Cannot allocate memory
+2027-01-04 20:13:59.360 UTC [81] LOG:  database system is shut down
+"""
 
-def make_start_fail(monkeypatch, log, text):
-    def do(operation, unit, **_options):
-        log.open("a", encoding="utf-8").write(text)
-        raise RuntimeError(Finding("UNIT_SYSTEMCTL_FAILED", f"systemctl {operation} {unit} failed"))
 
-    monkeypatch.setattr(systemd, "run_systemctl", do)
-
-
-def test_unit_start_error_includes_only_new_log_lines(monkeypatch, tmp_path):
+@pytest.fixture
+def fail_start(monkeypatch, tmp_path):
+    """Return a function that fails a start with these new lines in the log and the journal, and returns the error."""
     log = tmp_path / "server.log"
-    log.write_text("an old complaint\n")
-    make_start_fail(monkeypatch, log, "Can't chdir to '/srv/data': Permission denied\n")
-    with pytest.raises(RuntimeError) as error:
-        systemd.start_or_restart_unit("start", "a.service", str(log))
-    assert error.value.args[0].text == "systemctl start a.service failed\nCan't chdir to '/srv/data': Permission denied"
+    log.write_text("an old error\n")
+
+    def fail(text="", journal=()):
+        def call(operation, *_units, **_options):
+            if operation == "restart":
+                log.write_text(log.read_text() + text)
+            return subprocess.CompletedProcess([], 1, "", "Job for a.service failed.\nSee systemctl status")
+
+        lines = [*EARLIER_START, EARLIER_START[0], *journal, *ENDING]
+        monkeypatch.setattr(systemd, "_call_systemctl", call)
+        monkeypatch.setattr(systemd, "read_journal_tail", lambda _unit: "\n".join(lines))
+        with pytest.raises(RuntimeError) as error:
+            systemd.start_or_restart_unit("restart", "a.service", str(log))
+        return error.value
+
+    return fail
 
 
-def test_unit_start_error_masks_secrets_from_the_log(monkeypatch, tmp_path):
-    log = tmp_path / "server.log"
-    make_start_fail(monkeypatch, log, ">>> 'requirepass hunter2 more'\n")
-    with pytest.raises(RuntimeError) as error:
-        systemd.start_or_restart_unit("start", "a.service", str(log))
-    assert "hunter2" not in str(error.value) and "requirepass" in str(error.value)
+@pytest.mark.parametrize(
+    ("text", "journal", "cause"),
+    [
+        (REDIS, [], "Warning: Could not create server TCP"),
+        (POSTGRESQL, ["pg_ctl: could not start server"], "FATAL:  could not map"),
+        ("", ["the volume is not mounted"], "the volume is not mounted"),
+        ("", ["a.service: Failed to locate executable /bin/a: No such file"], "a.service: Failed to locate"),
+        ("", [], EXIT),
+    ],
+)
+def test_error_starts_with_the_cause_and_points_to_the_doctor(fail_start, text, journal, cause):
+    error = fail_start(text, journal)
+    assert error.args[0].text.startswith(cause) and "cistern.core.doctor" in str(error) and "\n" not in str(error)
 
 
-def test_unit_start_error_without_a_log_is_the_systemctl_error(monkeypatch, tmp_path):
-    make_start_fail(monkeypatch, tmp_path / "elsewhere", "x\n")
-    with pytest.raises(RuntimeError, match=" systemctl start a.service failed$"):
-        systemd.start_or_restart_unit("start", "a.service")
+def test_log_has_only_the_lines_of_this_start(fail_start):
+    assert logs.find_excerpt(fail_start(POSTGRESQL, POSTGRESQL.splitlines())) == [*POSTGRESQL.splitlines(), EXIT]
+
+
+def test_secrets_are_masked(fail_start):
+    error = fail_start(">>> 'requirepass hunter2 more'\n", [">>> 'masterauth hunter2'"])
+    shown = f"{error} {logs.find_excerpt(error)}"
+    assert "hunter2" not in shown and "requirepass" in shown
+
+
+def test_failed_rollback_repeats_neither_the_cause_nor_the_log(fail_start):
+    first, second = fail_start(REDIS), fail_start(REDIS.replace("704", "729"))
+    error = RuntimeError(systemd.explain_failed_rollback("REDIS_ROLLBACK_FAILED", first, second))
+    error.__cause__ = first
+    assert error.args[0].text.startswith("Warning: Could not") and str(error).count("Could not") == 1
+    assert logs.find_excerpt(error) == logs.find_excerpt(first) != []
+
+
+def test_failed_rollback_names_a_second_cause(fail_start):
+    finding = systemd.explain_failed_rollback("A", fail_start(REDIS), RuntimeError(Finding("B", "no space")))
+    assert "no space" in finding.text

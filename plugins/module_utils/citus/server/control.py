@@ -130,13 +130,7 @@ def start_or_roll_back(operation: str, server: Server) -> None:
         try:
             _start_and_wait_until_ready("restart", server)
         except RuntimeError as second_error:
-            raise RuntimeError(
-                Finding(
-                    "CITUS_ROLLBACK_FAILED",
-                    f"The server starts with neither the new configuration ({client.format_error(error)}) nor the "
-                    f"previous one ({client.format_error(second_error)})",
-                )
-            ) from error
+            raise RuntimeError(systemd.explain_failed_rollback("CITUS_ROLLBACK_FAILED", error, second_error)) from error
         raise _make_rollback_error(error) from error
 
 
@@ -160,7 +154,7 @@ def _try_to_connect(server: Server) -> Exception | None:
 
 
 def _make_rollback_error(error: Exception) -> RuntimeError:
-    problem = f"The new configuration failed; the server runs the previous one: {client.format_error(error)}"
+    problem = f"{client.format_error(error)}. The new configuration failed, and the server runs the previous one"
     return RuntimeError(Finding("CITUS_CONFIG_ROLLED_BACK", problem))
 
 

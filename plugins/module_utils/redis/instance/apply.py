@@ -197,9 +197,11 @@ def _apply(planned: list[InstanceStep], instance: Instance) -> None:
         try:
             apply_steps([step], instance, STEP_FAILURES)
         except RuntimeError as error:
-            has_not_started = isinstance(error.__cause__, (rollback.StartFailed, systemd.Timeout))
-            if has_not_started and isinstance(step, (steps.Start, steps.Restart)):
-                raise rollback.StartFailed(*error.args) from error
+            failure, is_start = error.__cause__, isinstance(step, (steps.Start, steps.Restart))
+            if is_start and isinstance(failure, (rollback.StartFailed, systemd.Timeout)):
+                # The description of a restart would put all its reasons before the cause.
+                cause = Finding.from_error("HOST_STEP_FAILED", failure).about(f"Failed to start {spec.unit}")
+                raise rollback.StartFailed(cause) from error
             raise
         if isinstance(step, steps.SwitchOver):
             # The instance's role has changed.

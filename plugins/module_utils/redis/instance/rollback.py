@@ -177,17 +177,9 @@ def restore_previous_config(unit: str, previous: Files, start: Callable[[], None
         _restore_files(previous, paths)
         start()
     except (RuntimeError, OSError) as second_error:
-        raise StartFailed(
-            Finding(
-                "REDIS_ROLLBACK_FAILED",
-                "The server is down. It starts with neither the new nor the previous configuration."
-                f"\nNew configuration: {error}\nPrevious configuration: {second_error}",
-            )
-        ) from error
-    return StartFailed(
-        Finding(
-            "REDIS_CONFIG_ROLLED_BACK",
-            f"The server did not start with the new {', '.join(paths)}: {cause.text}\nThe previous configuration was "
-            "restored, and the server is running with it. Fix the cause before the next run.",
-        )
+        raise StartFailed(systemd.explain_failed_rollback("REDIS_ROLLBACK_FAILED", error, second_error)) from error
+    problem = (
+        f"{cause.problem.removesuffix('.')}. The server did not start with the new {', '.join(paths)}, and runs with "
+        "its previous configuration"
     )
+    return StartFailed(Finding("REDIS_CONFIG_ROLLED_BACK", problem, cause.remedy, values=cause.values))

@@ -312,14 +312,14 @@ def _start_or_roll_back(target: Sentinel, previous: str | None) -> None:
             raise
         changed = [path for path in kept if fs.stat(path).st_mtime > target.state.unit.started]
         cause = Finding.from_error("HOST_STEP_FAILED", error)
-        outcome = _restore_previous_files(target.spec, previous, changed)
+        outcome = _restore_previous_files(target.spec, previous, changed, cause)
         raise RuntimeError(Finding(cause.code, f"{cause.text}\n{outcome}")) from error
     for path in kept:
         fs.unlink(path + PREVIOUS)
 
 
-def _restore_previous_files(spec: SentinelSpec, previous: str, drop_ins: list[str]) -> Finding:
-    """Restore the previous files, start the Sentinel, and return the outcome."""
+def _restore_previous_files(spec: SentinelSpec, previous: str, drop_ins: list[str], cause: Finding) -> Finding:
+    """Restore the previous files after a failure with this `cause`, start the Sentinel, and return the outcome."""
     try:
         systemd.run_systemctl("stop", spec.unit)
         files.write_managed_file(spec.conf.with_text(previous))
@@ -328,10 +328,9 @@ def _restore_previous_files(spec: SentinelSpec, previous: str, drop_ins: list[st
         systemd.run_systemctl("daemon-reload")
         systemd.start_or_restart_unit("start", spec.unit, conf.get_log_file(previous), flavors.USER, notifies=True)
     except (RuntimeError, OSError) as error:
-        return Finding(
-            "SENTINEL_ROLLBACK_FAILED",
-            f"The rollback failed: the Sentinel does not start with its previous configuration either: {error}",
-        )
+        other = Finding.from_error(cause.code, error).problem
+        problem = "The Sentinel does not start with its previous configuration either"
+        return Finding("SENTINEL_ROLLBACK_FAILED", problem if other == cause.problem else f"{problem}: {other}")
     return Finding("SENTINEL_ROLLED_BACK", "The Sentinel is running on its previous configuration.")
 
 
