@@ -7,7 +7,6 @@ listed in `former`.
 from __future__ import annotations
 
 import dataclasses
-import hashlib
 import itertools
 import os
 import re
@@ -24,6 +23,7 @@ from ..host.records import FilePath, Secret
 from ..host.safety import HARMLESS, Effect, Hazard, Step
 from . import configuration, modes
 from .connection import ADMIN_USER, Client, RedisError
+from .permissions import Permissions, hash_password, parse_rules
 
 # Users with this prefix belong to Cistern and are removed when no longer needed.
 PREFIX = "cistern-"
@@ -285,32 +285,10 @@ def plan_acl_user_changes(wanted: Mapping[str, str], running: Mapping[str, str])
 # although CONFIG GET requirepass still returns one (seen with Redis 7.0 and 8.0; ACLLoadFromFile in src/acl.c).
 # The temporary server validates the rules of `default` under this name, so that `default` itself stays usable.
 DEFAULT_USER_ALIAS = "cistern-default"
-# ACL categories that contain no command required by a deployment.
-DATA_CATEGORIES = ("bitmap", "geo", "hash", "hyperloglog", "list", "set", "sortedset", "stream", "string")
 # The channel on which Sentinels discover each other.
 HELLO_CHANNEL = "__sentinel__:hello"
-
-
-@dataclass(frozen=True)
-class Permissions:
-    """The passwords and permissions that ACL rules give a user. The defaults describe a disabled user."""
-
-    is_enabled: bool = False
-    nopass: bool = False
-    digests: frozenset[str] = frozenset()
-    # Whether the rules start from +@all.
-    has_all_commands: bool = False
-    # The commands and categories that the rules remove after +@all.
-    denied: frozenset[str] = frozenset()
-    # The commands and categories that the rules add after the last removal of a category.
-    granted: frozenset[str] = frozenset()
-    # The allowed channel patterns.
-    channels: frozenset[str] = frozenset()
-
-
-ALL_CHANNELS = frozenset("*")
 # The permissions of `default` if the file has no line for it.
-UNRESTRICTED_USER = Permissions(is_enabled=True, nopass=True, has_all_commands=True, channels=ALL_CHANNELS)
+UNRESTRICTED_USER = parse_rules(["on", "nopass", *FULL_RULES])
 
 
 class Unusable(Refused):
@@ -319,10 +297,6 @@ class Unusable(Refused):
 
 class RulesRejected(Unusable):
     """The installed server rejects ACL rules. There is one Finding for each user."""
-
-
-def hash_password(password: str) -> str:
-    return hashlib.sha256(password.encode()).hexdigest()
 
 
 def read_acl_file(path: str, user: str | None = None) -> str:
@@ -362,56 +336,13 @@ def parse_default_user(text: str, channels: bool = True) -> Permissions:
     return parse_rules(found[-1], channels) if found else UNRESTRICTED_USER
 
 
-def parse_rules(words: Iterable[str], channels: bool = True) -> Permissions:
-    """Return the passwords and permissions that a list of ACL rules gives a user, as ACLSetUser in src/acl.c does."""
-    initial = Permissions(channels=ALL_CHANNELS if channels else frozenset())
-    state, in_selector = initial, False
-    for word in words:
-        in_selector |= word.startswith("(")
-        if word == "reset":
-            state = initial
-        elif not in_selector:
-            state = _apply_rule(word, state)
-        in_selector &= not word.endswith(")")
-    return state
-
-
-def _apply_rule(word: str, state: Permissions) -> Permissions:
-    """Return a user's permissions after one more rule."""
-    lower, rest, none = word.lower(), word[1:], frozenset[str]()
-    if lower in ("on", "off"):
-        return dataclasses.replace(state, is_enabled=lower == "on")
-    if lower in ("nopass", "resetpass"):
-        return dataclasses.replace(state, nopass=lower == "nopass", digests=none)
-    if lower in ("+@all", "allcommands", "-@all", "nocommands"):
-        return dataclasses.replace(state, has_all_commands=lower in ("+@all", "allcommands"), denied=none, granted=none)
-    if lower in ("allchannels", "resetchannels"):
-        return dataclasses.replace(state, channels=ALL_CHANNELS if lower == "allchannels" else none)
-    if word[:1] == "&":
-        return dataclasses.replace(state, channels=state.channels | {rest})
-    if word[:1] in (">", "#"):
-        digest = hash_password(rest) if word[0] == ">" else rest
-        return dataclasses.replace(state, nopass=False, digests=state.digests | {digest})
-    if word[:1] in ("<", "!"):
-        return dataclasses.replace(state, digests=state.digests - {hash_password(rest) if word[0] == "<" else rest})
-    names = {lower[1:].split("|")[0]}
-    if word[:1] == "+":
-        return dataclasses.replace(state, denied=state.denied - names, granted=state.granted | names)
-    if word[:1] == "-":
-        granted = none if word[1:2] == "@" else state.granted - names
-        return dataclasses.replace(state, denied=state.denied | names, granted=granted)
-    return state
-
-
 def _list_missing_full_rules(words: Sequence[str]) -> list[str]:
     """Return those of FULL_RULES that a user's rules do not grant without an exception. Selectors do not count."""
-    own = " ".join(words).partition(" (")[0].lower().split()
-    state = parse_rules(own, channels=False)
-    keys = [word for word in own if word in ("~*", "%rw~*", "allkeys", "resetkeys", "reset")]
+    root = parse_rules(words).root
     granted = {
-        "~*": bool(keys) and not keys[-1].startswith("reset"),
-        "&*": "*" in state.channels,
-        "+@all": state.has_all_commands and not state.denied,
+        "~*": "*" in root.readable_keys and "*" in root.writable_keys,
+        "&*": "*" in root.channels,
+        "+@all": root.has_all_commands,
     }
     return [rule for rule in FULL_RULES if not granted[rule]]
 
@@ -443,9 +374,9 @@ def validate_default_user(path: str, state: Permissions, mode: str = "") -> None
     missing = [
         f"the command {name.upper()}"
         for name in modes.list_required_commands(mode)
-        if not _is_command_allowed(state, name)
+        if not (state.root.starts_from_all_commands and state.root.allows(name))
     ]
-    if modes.get_mode_by_name(mode).has_sentinels and not state.channels & {"*", HELLO_CHANNEL, "__sentinel__:*"}:
+    if modes.get_mode_by_name(mode).has_sentinels and not state.root.allows_channel(HELLO_CHANNEL):
         missing.append(f"the channel {HELLO_CHANNEL}")
     if state.nopass and state.is_enabled:
         problem = f"{file} allows logins as the user {DEFAULT} without a password, regardless of redis_password"
@@ -456,12 +387,6 @@ def validate_default_user(path: str, state: Permissions, mode: str = "") -> None
     if missing:
         problem = f"{file} denies the user {DEFAULT} a required permission ({missing[0]})"
         raise Unusable(Finding("ACL_FILE_DEFAULT_RESTRICTED", f"{problem}; {remedy}"))
-
-
-def _is_command_allowed(state: Permissions, name: str) -> bool:
-    categories = {each[1:] for each in state.denied if each[:1] == "@"}
-    is_denied = name in state.denied or categories - set(DATA_CATEGORIES) and name not in state.granted
-    return state.has_all_commands and not is_denied
 
 
 def validate_default_user_password(path: str, state: Permissions, password: str) -> None:

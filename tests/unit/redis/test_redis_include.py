@@ -89,6 +89,7 @@ SHA = acl.hash_password("secret")
         (f"user default on #{SHA} ~* &* +@all !{SHA}", ["ACL_FILE_DEFAULT_DISABLED"]),
         (f"user default on #{SHA} ~* &* +@all reset", ["ACL_FILE_DEFAULT_DISABLED"]),
         (f"user default on #{SHA} ~* &* +@all -config|set", ["ACL_FILE_DEFAULT_RESTRICTED", "CONFIG"]),
+        (f"user default on #{SHA} ~* &* +@all -config +config|get", ["ACL_FILE_DEFAULT_RESTRICTED", "CONFIG"]),
         (f"user default on #{SHA} ~* &* +@all -@dangerous", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
         (f"user default on #{SHA} ~* &* +@all -psync", ["ACL_FILE_DEFAULT_RESTRICTED", "PSYNC"]),
         (f"user default on #{SHA} ~* &* +@all +acl -@admin", ["ACL_FILE_DEFAULT_RESTRICTED", "ACL"]),
@@ -106,6 +107,7 @@ def test_accepts_default_user_with_password_and_required_permissions():
         f"user default on #{SHA} ~* &* +@all",
         f"user default on nopass #{SHA} &__sentinel__:hello +@all -flushall -@geo",
         f"user default on #{SHA} &* +@all -@dangerous " + " +".join(["", *modes.list_required_commands("sentinel")]),
+        f"user default on #{SHA} &__sentinel* +@all -@admin +@admin",
         "  user default on >secret allkeys allchannels allcommands (+get ~x)\r",
     ):
         state = acl.parse_default_user(f"user a on >b\n{line}\n", channels=False)

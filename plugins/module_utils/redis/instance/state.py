@@ -10,11 +10,11 @@ from ...host.findings import Finding
 from ...host.startup import StartCheck
 from ...host.systemd import UnitState
 from .. import write_block
-from ..acl import Permissions
 from ..cluster.state import NodeView
 from ..data_files import DataFiles
 from ..data_sets import DataSet, Origin
 from ..loading import Survey
+from ..permissions import Permissions
 from ..source_spec import Following, SourceState
 from ..topology import Decision, NodeState, View
 

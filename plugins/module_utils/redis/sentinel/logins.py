@@ -19,7 +19,6 @@ from . import conf
 from .spec import SentinelSpec
 from .state import LocalSentinelState, Login
 
-FULL_RULES = ("~*", "&*", "+@all")
 # Sentinel 6.2 publishes a new auth-pass in the event +set (sentinelSetCommand in src/sentinel.c), so there, clients may
 # subscribe only to events about servers. The names are from the section "Pub/Sub messages" of Sentinel's manual.
 _SERVER_EVENTS = (
@@ -148,7 +147,7 @@ def format_config_lines(spec: SentinelSpec, state: LocalSentinelState) -> list[s
         return [f'requirepass "{escaped}"']
     users = {
         acl.DEFAULT: build_rules([hash_client_password(spec)], list_discovery_rules(state.version)),
-        ADMIN_USER: build_rules([conf.hash_password(spec.admin_password)], FULL_RULES),
+        ADMIN_USER: build_rules([conf.hash_password(spec.admin_password)], acl.FULL_RULES),
     }
     lines = [" ".join(["user", name, *rules]) for name, rules in users.items()]
     return [*lines, f"sentinel sentinel-user {ADMIN_USER}", f"sentinel sentinel-pass {spec.admin_password}"]

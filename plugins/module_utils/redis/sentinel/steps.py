@@ -437,14 +437,12 @@ class RemoveOldAdminPasswords(LaterStep):
 
 def _reset_admin(target: Sentinel, kept_digests: Collection[str]) -> None:
     digests = sorted({*kept_digests, conf.hash_password(target.spec.admin_password)})
-    target.execute_acl_command("SETUSER", ADMIN_USER, "reset", *logins.build_rules(digests, logins.FULL_RULES))
+    target.execute_acl_command("SETUSER", ADMIN_USER, "reset", *logins.build_rules(digests, acl.FULL_RULES))
 
 
 def _reset_default_user(target: Sentinel) -> None:
     state = target.state
-    permissions = (
-        logins.FULL_RULES if state.is_login_shared else logins.list_discovery_rules(state.running_version or "")
-    )
+    permissions = acl.FULL_RULES if state.is_login_shared else logins.list_discovery_rules(state.running_version or "")
     rules = logins.build_rules([logins.hash_client_password(target.spec)], permissions)
     target.execute_acl_command("SETUSER", acl.DEFAULT, "reset", *rules)
 

@@ -2,7 +2,7 @@ changes_password_in_acl_file:
   spec: {password: secret}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [aa], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [aa]}
     running: {aclfile: /etc/redis/users.acl}
     wanted: {aclfile: /etc/redis/users.acl}
     on_disk: {aclfile: /etc/redis/users.acl}
@@ -14,7 +14,7 @@ converged_acl_file_needs_no_steps:
   spec: {password: secret}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [aa, 2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [aa, 2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b]}
     running: {aclfile: /etc/redis/users.acl}
     wanted: {aclfile: /etc/redis/users.acl}
     on_disk: {aclfile: /etc/redis/users.acl}
@@ -71,7 +71,7 @@ refuses_new_acl_file_with_other_password:
   spec: {password: secret, immutable: {'6.0': [aclfile]}}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [aa], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [aa]}
     running: {aclfile: ''}
     wanted: {aclfile: /etc/redis/users.acl}
     on_disk: {aclfile: ''}
@@ -81,7 +81,7 @@ refuses_stopped_server_with_other_password_in_acl_file:
   spec: {password: secret}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [aa], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [aa]}
     running: null
     running_version: null
     wanted: {aclfile: /etc/redis/users.acl}
@@ -130,7 +130,7 @@ removes_rotated_password_from_acl_file:
   spec: {password: secret}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [aa, 2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [aa, 2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b]}
     # A run was interrupted before ACL SAVE.
     has_revoked_password_in_file: true
     running: {aclfile: /etc/redis/users.acl}
@@ -156,7 +156,7 @@ restarts_to_enable_acl_file:
   spec: {password: secret, immutable: {'6.0': [aclfile]}}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b]}
     running: {aclfile: ''}
     wanted: {aclfile: /etc/redis/users.acl}
     on_disk: {aclfile: ''}
@@ -178,7 +178,7 @@ sets_password_on_passwordless_server_with_acl_file:
   spec: {password: secret}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b]}
     running: {aclfile: /etc/redis/users.acl}
     wanted: {aclfile: /etc/redis/users.acl}
     on_disk: {aclfile: /etc/redis/users.acl}
@@ -202,7 +202,7 @@ writes_acl_file_before_starting_stopped_server:
   spec: {password: secret}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b]}
     is_acl_file_current: false
     running: null
     running_version: null
@@ -219,7 +219,7 @@ writes_changed_user_to_acl_file_before_enabling_it:
   spec: {password: secret, immutable: {'6.0': [aclfile]}}
   state:
     acl_file: /etc/redis/users.acl
-    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b], has_all_commands: true}
+    acl_default: {is_enabled: true, nopass: false, digests: [2bb80d537b1da3e38bd30361aa855686bde0eacd7162fef6a25fe97bf527a25b]}
     is_acl_file_current: false
     running: {aclfile: '', user cart: '#1 +ping on'}
     wanted: {aclfile: /etc/redis/users.acl, user cart: '#1 +get +ping on'}
