@@ -292,7 +292,7 @@ def _probe_keys(
         client.reset_deadline()
         failure = probe.find_failure(client.call, probe.make_key(access.prefix), access.writes)
         kind = replies.classify(failure.reply) if failure else None
-        if not (is_cluster and kind is replies.Kind.REDIRECTION):
+        if not (is_cluster and kind in replies.REDIRECTIONS):
             # The operator may have renamed a command.
             return dataclasses.replace(attempt, failure=None if kind is replies.Kind.UNKNOWN_COMMAND else failure)
     return attempt

@@ -28,7 +28,10 @@ class Kind(enum.Enum):
     READ_ONLY = r"READONLY "
     LINK_DOWN = r"MASTERDOWN "
     CLUSTER_DOWN = r"CLUSTERDOWN "
-    REDIRECTION = r"(MOVED|ASK|TRYAGAIN|REDIRECT) "
+    MOVED = r"MOVED "
+    ASK = r"ASK "
+    OTHER_REDIRECTION = r"(TRYAGAIN|REDIRECT) "
+    NO_SCRIPT = r"NOSCRIPT "
     CONFIG_NOT_SAVED = r"Rewriting config file|The server is running without a config file"
     UNKNOWN_COMMAND = r"unknown (sub)?command"
     # Callers quote such a reply, and draw no conclusion from it.
@@ -45,6 +48,9 @@ class Kind(enum.Enum):
         return not self.is_login_refused and self not in before_login
 
 
+REDIRECTIONS = (Kind.MOVED, Kind.ASK, Kind.OTHER_REDIRECTION)
+# Redis 6 puts this before the error of a command in a script.
+_SCRIPT_PREFIX = r"(?s:Error running script .*? -)?"
 # What an operator can do about a reply, if no specific check explains it.
 REMEDIES = {
     Kind.MAX_CLIENTS: "The server has reached maxclients, and reserves no connection for administrators. Find the "
@@ -63,4 +69,4 @@ def suggest_remedy(reply: object) -> str:
 def classify(reply: object) -> Kind:
     """Return the kind of an error reply, or of an exception that has one as its text."""
     text = str(reply).removeprefix("ERR ")
-    return next(kind for kind in Kind if re.match(kind.value, text))
+    return next(kind for kind in Kind if re.match(f"{_SCRIPT_PREFIX}(?:{kind.value})", text))

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import json
 import random
-import re
 import time
 from collections.abc import Callable, Mapping, Sequence
 
 from ...host.findings import Finding
 from ...redis.connection import Connection, pack_command
+from ...redis.replies import Kind
 from ..key_patterns import Pattern
 from ..policy import Family
 from .sources import Row
@@ -241,9 +241,9 @@ class MemoryBudget:
         return self._budget >= 0
 
 
-# Server errors that stop warming a family, by prefix.
+# Server errors that stop warming a family.
 FATAL_ERRORS = {
-    "OOM": Outcome(
+    Kind.OUT_OF_MEMORY: Outcome(
         "full",
         Finding(
             "CACHE_WARM_OUT_OF_MEMORY",
@@ -251,7 +251,7 @@ FATAL_ERRORS = {
             "Raise maxmemory, or warm fewer keys",
         ),
     ),
-    "READONLY": Outcome(
+    Kind.READ_ONLY: Outcome(
         "interrupted",
         Finding(
             "CACHE_WARM_PRIMARY_DEMOTED",
@@ -259,7 +259,7 @@ FATAL_ERRORS = {
             "Run cistern.core.cache_warm again",
         ),
     ),
-    "NOREPLICAS": Outcome(
+    Kind.TOO_FEW_REPLICAS: Outcome(
         "interrupted",
         Finding(
             "CACHE_WARM_TOO_FEW_REPLICAS",
@@ -267,8 +267,8 @@ FATAL_ERRORS = {
             "Run cistern.core.doctor to check the replicas",
         ),
     ),
-    "LOADING": Outcome("interrupted", Finding("CACHE_WARM_SERVER_LOADING", "the server is still loading its data")),
-    "MASTERDOWN": Outcome(
+    Kind.LOADING: Outcome("interrupted", Finding("CACHE_WARM_SERVER_LOADING", "the server is still loading its data")),
+    Kind.LINK_DOWN: Outcome(
         "interrupted",
         Finding(
             "CACHE_WARM_PRIMARY_DOWN",
@@ -276,7 +276,7 @@ FATAL_ERRORS = {
             "Run cistern.core.cache_warm when the primary is available",
         ),
     ),
-    "NOSCRIPT": Outcome(
+    Kind.NO_SCRIPT: Outcome(
         "interrupted",
         Finding(
             "CACHE_WARM_SCRIPT_FLUSHED",
@@ -284,17 +284,17 @@ FATAL_ERRORS = {
             "Run cistern.core.cache_warm again",
         ),
     ),
-    "MISCONF": Outcome(
+    Kind.DISK_ERROR: Outcome(
         "failed",
         Finding(
             "CACHE_WARM_PERSISTENCE_FAILED", "the server cannot save its data and rejects writes (MISCONF); see its log"
         ),
     ),
-    "NOPERM": Outcome(
+    Kind.NO_PERMISSION: Outcome(
         "failed", Finding("CACHE_WARM_PERMISSION_DENIED", "the Redis user lacks a required ACL permission")
     ),
-    "NOAUTH": Outcome("failed", Finding("CACHE_WARM_AUTH_REQUIRED", "the server requires a password")),
-    "MOVED": Outcome(
+    Kind.PASSWORD_REQUIRED: Outcome("failed", Finding("CACHE_WARM_AUTH_REQUIRED", "the server requires a password")),
+    Kind.MOVED: Outcome(
         "failed",
         Finding(
             "CACHE_WARM_KEY_MOVED",
@@ -303,11 +303,3 @@ FATAL_ERRORS = {
         ),
     ),
 }
-# Redis 6 wraps errors in scripts: "ERR Error running script (...): ...: -OOM ...".
-FATAL_PREFIX = re.compile(rf"(?:^|^ERR Error running script .*? -)({'|'.join(FATAL_ERRORS)})\b", re.DOTALL)
-
-
-def classify_fatal_error(text: str) -> Outcome | None:
-    """Return the outcome if a Redis error must stop cache warming, otherwise None."""
-    found = FATAL_PREFIX.search(text)
-    return FATAL_ERRORS[found[1]] if found else None

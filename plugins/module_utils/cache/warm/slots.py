@@ -5,6 +5,7 @@ from __future__ import annotations
 from ...redis.cluster import nodes
 from ...redis.cluster.slots import COUNT, compute_key_slot, convert_to_ranges
 from ...redis.connection import Connection
+from ...redis.replies import Kind, classify
 from .sources import Source
 
 
@@ -36,4 +37,4 @@ class Slots:
 
     def is_migration_error(self, text: str) -> bool:
         """Return whether an error means that the key's slot has migrated or is migrating."""
-        return self.divided and text.startswith(("MOVED ", "ASK "))
+        return self.divided and classify(text) in (Kind.MOVED, Kind.ASK)

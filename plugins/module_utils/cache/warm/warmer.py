@@ -9,18 +9,10 @@ from collections.abc import Callable
 
 from ...host.findings import Finding
 from ...redis.connection import Connection, ErrorReply
+from ...redis.replies import classify
 from . import renewal
 from .checkpoint import Checkpoint
-from .commands import (
-    SCRIPT,
-    EmptyRow,
-    InvalidRow,
-    MemoryBudget,
-    Packer,
-    RateLimiter,
-    classify_fatal_error,
-    count_missing_keys,
-)
+from .commands import FATAL_ERRORS, SCRIPT, EmptyRow, InvalidRow, MemoryBudget, Packer, RateLimiter, count_missing_keys
 from .slots import Slots
 from .sources import Failed, Position, Row, Source, SourceLost
 from .spec import Job, Outcome, Report
@@ -103,7 +95,7 @@ class FamilyWarmer:
             )
             outcome = Outcome("interrupted", lost)
         except ErrorReply as error:
-            outcome = classify_fatal_error(str(error)) or Outcome("failed", _describe_rejection(str(error)))
+            outcome = FATAL_ERRORS.get(classify(error)) or Outcome("failed", _describe_rejection(str(error)))
         except _FamilyStopped as stopped:
             outcome = stopped.outcome
         finally:
@@ -289,7 +281,7 @@ class FamilyWarmer:
         if self._slots.is_migration_error(text):
             self.report.moved += 1
             return
-        if outcome := classify_fatal_error(text):
+        if outcome := FATAL_ERRORS.get(classify(text)):
             # Later replies are still counted, but the next run resumes before the rejected batch.
             self._can_advance = False
             raise _FamilyStopped(outcome)

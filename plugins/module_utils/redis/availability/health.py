@@ -17,7 +17,7 @@ from ..successor import WriteLimits
 from ..topology import Deployment, View
 
 # These replies concern only the probe: its user's permissions, a renamed command, or a slot that has just moved.
-INCONCLUSIVE = (Kind.NO_PERMISSION, Kind.UNKNOWN_COMMAND, Kind.REDIRECTION)
+INCONCLUSIVE = (Kind.NO_PERMISSION, Kind.UNKNOWN_COMMAND, *replies.REDIRECTIONS)
 
 
 @dataclass(frozen=True)

@@ -17,6 +17,7 @@ from ...host import fs
 from ...host.findings import Finding
 from .. import runtime
 from ..connection import Client, RedisError, Reply
+from ..replies import Kind, classify
 from .observe import Nodes
 
 # Target duration of a batch in seconds, and the maximum fraction of time for which the servers are blocked.
@@ -144,7 +145,7 @@ class SlotMigrator:
         try:
             return bool(self.source.execute_command("EXISTS", key))
         except RedisError as error:
-            if not str(error).startswith("ASK "):
+            if classify(error) is not Kind.ASK:
                 raise
             return False
 
