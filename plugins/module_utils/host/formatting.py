@@ -1,4 +1,4 @@
-"""Format sizes, counts and spelling hints for messages."""
+"""Format sizes, durations, counts and spelling hints for messages."""
 
 from __future__ import annotations
 
@@ -45,6 +45,18 @@ def _scale_to_unit(number: float, units: tuple[str, ...], limit: int) -> tuple[f
             return value, unit
         value /= 1024
     return value, units[-1]
+
+
+def format_duration(seconds: float, exact: bool = False) -> str:
+    """Round to one unit, as in "45.0 s" or "3 days". With `exact`, use the two largest units, as in "1 h 30 min"."""
+    if exact:
+        whole = int(seconds)
+        parts = [(whole // 86400, "d"), (whole % 86400 // 3600, "h"), (whole % 3600 // 60, "min"), (whole % 60, "s")]
+        return " ".join([f"{value} {unit}" for value, unit in parts if value][:2]) or "0 s"
+    for unit, size in (("days", 86400), ("h", 3600), ("min", 60)):
+        if abs(seconds) >= 2 * size:
+            return f"{seconds / size:.0f} {unit}"
+    return f"{seconds:.1f} s"
 
 
 def format_count(number: int, word: str) -> str:

@@ -39,6 +39,25 @@ def _escape_bytes(found: re.Match[str]) -> str:
     return "".join(f"\\x{byte:02x}" for byte in encoded)
 
 
+def _escape_sql(text: str, escape: str) -> str:
+    """Leave no character that a shell interprets. A command that is copied from JSON loses its quotes."""
+    return re.sub(r"[^A-Za-z0-9_ .,:@/+=-]", lambda found: escape.format(ord(found[0])), text)
+
+
+def quote_literal(text: str, for_shell: bool = True) -> str:
+    """Return an SQL literal that has the same value with any setting of standard_conforming_strings.
+
+    Without `for_shell`, it is easier to read, but must not become part of a shell command.
+    """
+    escaped = _escape_sql(text, "\\U{:08x}") if for_shell else text.replace("\\", "\\\\").replace("'", "''")
+    return f"E'{escaped}'" if "\\" in escaped else f"'{escaped}'"
+
+
+def quote_identifier(name: str) -> str:
+    escaped = _escape_sql(name, "\\+{:06x}")
+    return f'"{name}"' if escaped == name else f'U&"{escaped}"'
+
+
 def quote_yaml(text: str) -> str:
     """Return `text` as an inventory value that Ansible does not evaluate as a template."""
     if _PLAIN.fullmatch(text):

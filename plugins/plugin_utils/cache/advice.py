@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Literal, get_args
 
 from ...module_utils.cache.inspect.key_stats import DatabaseStats, FamilyStats, KeyStats
-from .formatting import format_count, format_duration, format_percentage, format_quantity, format_size
+from .formatting import format_count, format_percentage, format_quantity, format_size, format_ttl
 
 # Of the keys of a family.
 WITHOUT_TTL_RATIO = OVER_TTL_RATIO = 0.01
@@ -52,10 +52,7 @@ def _check_key_family_ttls_and_types(database: DatabaseStats, where: str) -> Ite
             )
             without.append(f"{name}: {text}")
         if family.over_ttl > OVER_TTL_RATIO * keys:
-            text = (
-                f"{format_count(family.over_ttl)} of {format_count(keys)} have a TTL above "
-                f"{format_duration(family.ttl)}"
-            )
+            text = f"{format_count(family.over_ttl)} of {format_count(keys)} have a TTL above {format_ttl(family.ttl)}"
             over.append(f"{name}: {text}")
         if family.wrong_type:
             kinds = ", ".join(f"{format_count(n)} {kind}" for kind, n in family.types.items() if kind != family.type)

@@ -22,12 +22,8 @@ def format_percentage(part: float, total: float) -> str:
     return f"{min(percent, 99.9) if part < total else percent:.{0 if percent in (0, 100) else 1}f} %"
 
 
-def format_duration(number: float) -> str:
-    """Format a number of seconds using its two largest units, such as hours and minutes."""
-    number = int(number)
-    parts = [(number // 86400, "d"), (number % 86400 // 3600, "h"), (number % 3600 // 60, "min"), (number % 60, "s")]
-    words = [f"{value} {unit}" for value, unit in parts if value]
-    return " ".join(words[:2]) or "0 s"
+def format_ttl(seconds: float) -> str:
+    return formatting.format_duration(seconds, exact=True)
 
 
 def format_microseconds(number: float) -> str:

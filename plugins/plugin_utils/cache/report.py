@@ -14,14 +14,7 @@ from ...module_utils.host import records
 from ...module_utils.host.findings import Finding
 from . import shards
 from .advice import Advice, build_recommendations
-from .formatting import (
-    format_count,
-    format_duration,
-    format_microseconds,
-    format_percentage,
-    format_quantity,
-    format_size,
-)
+from .formatting import format_count, format_microseconds, format_percentage, format_quantity, format_size, format_ttl
 
 SCHEMA = 4
 BARS = "▁▂▃▄▅▆▇█"
@@ -143,7 +136,7 @@ def _format_key_family_statistics(database: DatabaseStats) -> Iterator[str]:
                 format_count(keys),
                 format_size(family.bytes) if keys else "-",
                 format_percentage(family.bytes, database.bytes) if keys else "-",
-                format_duration(family.ttl),
+                format_ttl(family.ttl),
                 format_sparkline(family.ttl_histogram),
                 format_count(family.without_ttl),
                 format_count(family.over_ttl),

@@ -45,7 +45,7 @@ def render_page(data: report.Report, template: str) -> str:
         autoescape=True, trim_blocks=True, lstrip_blocks=True, undefined=jinja2.StrictUndefined
     )
     environment.filters.update(
-        count=formatting.format_count, size=formatting.format_size, seconds=formatting.format_duration
+        count=formatting.format_count, size=formatting.format_size, seconds=formatting.format_ttl
     )
     environment.globals.update(
         share=formatting.format_percentage, plural=formatting.format_quantity, percent=report.format_ratio
@@ -82,7 +82,7 @@ def build_ttl_histogram(family: FamilyStats) -> list[Bar]:
         # A minimum height keeps small counts visible.
         return round(max(2, 40 * keys / most), 1) if keys else 0
 
-    bounds = [formatting.format_duration(family.ttl * tenth / 10) for tenth in range(11)]
+    bounds = [formatting.format_ttl(family.ttl * tenth / 10) for tenth in range(11)]
     return [
         *(
             Bar(f"{bounds[tenth]} to {bounds[tenth + 1]} left", keys, "in", scale(keys))

@@ -430,13 +430,5 @@ def format_percent(part: float, whole: float) -> str:
     return f"{100 * part / whole:.1f} %" if whole else ""
 
 
-def format_duration(seconds: float) -> str:
-    """Format a number of seconds in a readable unit, such as "45.0 s", "5 min" or "3 days"."""
-    for unit, size in (("days", 86400), ("h", 3600), ("min", 60)):
-        if abs(seconds) >= 2 * size:
-            return f"{seconds / size:.0f} {unit}"
-    return f"{seconds:.1f} s"
-
-
 def join_names(names: Iterable[str]) -> str:
     return ", ".join(names)

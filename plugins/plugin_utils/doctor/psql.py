@@ -1,4 +1,4 @@
-"""Format the psql commands that the doctor suggests. Names from a server are untrusted, and must be quoted. Pure."""
+"""Format the psql commands that the doctor suggests. Quote names from a server with host/quoting.py. Pure."""
 
 from __future__ import annotations
 
@@ -21,21 +21,6 @@ def format_psql(node: Node, *statements: str, database: str = "postgres") -> str
 def _quote_for_shell(statement: str) -> str:
     """Double quotes keep SQL literals readable. Text that resembles shell syntax gets single quotes."""
     return shlex.quote(statement) if re.search(r'["$`\\!;&|]', statement) else f'"{statement}"'
-
-
-def _escape(text: str, escape: str) -> str:
-    """Leave no character that a shell interprets. A command that is copied from JSON loses its quotes."""
-    return re.sub(r"[^A-Za-z0-9_ .,:@/+=-]", lambda found: escape.format(ord(found[0])), text)
-
-
-def quote_literal(text: str) -> str:
-    escaped = _escape(text, "\\U{:08x}")
-    return f"'{text}'" if escaped == text else f"E'{escaped}'"
-
-
-def quote_identifier(name: str) -> str:
-    escaped = _escape(name, "\\+{:06x}")
-    return f'"{name}"' if escaped == name else f'U&"{escaped}"'
 
 
 def format_termination(condition: str) -> str:

@@ -200,25 +200,6 @@ def test_doctor_report_is_grouped_by_severity_and_by_host():
     assert [numbers_in(line) for line in report.format_report([], {"redis1": HostEvidence()})] == [[1]]
 
 
-@pytest.mark.parametrize(
-    ("seconds", "text"),
-    [
-        (0.5, "0.5 s"),
-        (119.9, "119.9 s"),
-        (120, "2 min"),
-        (7199, "120 min"),
-        (7200, "2 h"),
-        (172799, "48 h"),
-        (172800, "2 days"),
-        (-172800, "-2 days"),
-        (30 * 86400, "30 days"),
-        (600 * 86400, "600 days"),
-    ],
-)
-def test_formats_duration_with_a_suitable_unit(seconds, text):
-    assert diagnosis.format_duration(seconds) == text
-
-
 def test_formats_counts_and_percentages():
     assert [format_count(number, "host") for number in (0, 1, 2)] == ["0 hosts", "1 host", "2 hosts"]
     assert (diagnosis.format_percent(1, 8), diagnosis.format_percent(1, 0)) == ("12.5 %", "")

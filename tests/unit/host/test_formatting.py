@@ -1,7 +1,11 @@
-"""Human-readable byte sizes."""
+"""Human-readable byte sizes and durations."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host.formatting import format_pg_size, format_size
+from ansible_collections.cistern.core.plugins.module_utils.host.formatting import (
+    format_duration,
+    format_pg_size,
+    format_size,
+)
 
 MIB = 1 << 20
 
@@ -25,3 +29,22 @@ def test_formats_size_with_a_binary_unit(number, text, narrow):
 )
 def test_formats_size_like_postgresql(number, text):
     assert format_pg_size(number) == text
+
+
+@pytest.mark.parametrize(
+    ("seconds", "text"),
+    [
+        (0.5, "0.5 s"),
+        (119.9, "119.9 s"),
+        (120, "2 min"),
+        (7199, "120 min"),
+        (7200, "2 h"),
+        (172799, "48 h"),
+        (172800, "2 days"),
+        (-172800, "-2 days"),
+        (30 * 86400, "30 days"),
+        (600 * 86400, "600 days"),
+    ],
+)
+def test_formats_duration_with_a_suitable_unit(seconds, text):
+    assert format_duration(seconds) == text

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
 from ...host.findings import Finding
+from ...host.quoting import quote_literal
 from ..spec import strip_public_schema
 from .observe import Distribution, ForeignKey, TablesState
 from .spec import Table
@@ -154,14 +155,9 @@ def _check_foreign_key(
         )
 
 
-def quote_literal(text: str) -> str:
-    """Quote a string as an SQL literal, for statements suggested in messages."""
-    return "'" + text.replace("'", "''") + "'"
-
-
 def quote_regclass(name: str, state: TablesState) -> str:
     """Return a table's quoted name as an SQL literal, for use as a regclass argument."""
-    return quote_literal(state.tables[name].quoted)
+    return quote_literal(state.tables[name].quoted, for_shell=False)
 
 
 def _foreign_key_joins_distribution_columns(key: ForeignKey, tables: Mapping[str, Table], state: TablesState) -> bool:

@@ -7,9 +7,10 @@ from collections.abc import Iterator, Mapping
 from ...host.errors import Refused
 from ...host.findings import Finding
 from ...host.formatting import find_closest_name, format_pg_size
+from ...host.quoting import quote_literal
 from ..spec import strip_public_schema
 from . import keys
-from .keys import Group, quote_literal, quote_regclass
+from .keys import Group, quote_regclass
 from .observe import TablesState
 from .spec import Table, qualify_table_name
 from .steps import DistributeTable, MakeReferenceTable, TableStep
@@ -162,7 +163,7 @@ def _find_differences_in_distribution(
             f"{strip_public_schema(name)} is distributed by {current.column}, "
             f"but citus_tables declares the column {table.column}; to redistribute the table, run SELECT "
             f"alter_distributed_table({quote_regclass(name, state)}, distribution_column := "
-            f"{quote_literal(table.column or '')})",
+            f"{quote_literal(table.column or '', for_shell=False)})",
         )
     group = groups[name]
     first = _find_distributed_table_in_colocation_group(group.head, groups, state) or name

@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from ....module_utils.doctor.redis import RedisState
 from ....module_utils.doctor.service import TIMED_OUT, FileLimit, ServerState
 from ....module_utils.host import versions
+from ....module_utils.host.formatting import format_duration
 from ....module_utils.host.quoting import format_extra_variable
 from ...redis.deployments import Deployment
 from ...redis.spec import Instance, Sentinel
@@ -19,7 +20,6 @@ from ..diagnosis import (
     Part,
     Problem,
     format_cli_script,
-    format_duration,
     get_part,
     join_names,
     list_members,

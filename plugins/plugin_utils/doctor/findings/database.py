@@ -11,6 +11,7 @@ from ....module_utils.citus.state import COORDINATOR, Topology
 from ....module_utils.doctor.citus import CitusState
 from ....module_utils.doctor.postgres import INVALID_URL, NO_TLS, DatabaseAttempt
 from ....module_utils.doctor.service import ServiceState
+from ....module_utils.host.formatting import format_duration
 from ....module_utils.host.quoting import escape_unprintable
 from ...citus.spec import Node
 from ..diagnosis import (
@@ -20,7 +21,6 @@ from ..diagnosis import (
     DoctorFinding,
     Explanations,
     Problem,
-    format_duration,
     format_port_test_command,
     quote_shell_argument,
 )

@@ -6,17 +6,8 @@ from collections.abc import Iterator
 
 from ....module_utils.doctor.machine import Disk, MachineState
 from ....module_utils.host.findings import Severity
-from ....module_utils.host.formatting import format_size
-from ..diagnosis import (
-    Details,
-    Diagnosis,
-    DoctorFinding,
-    HostEvidence,
-    Part,
-    format_duration,
-    format_percent,
-    quote_shell_argument,
-)
+from ....module_utils.host.formatting import format_duration, format_size
+from ..diagnosis import Details, Diagnosis, DoctorFinding, HostEvidence, Part, format_percent, quote_shell_argument
 from . import citus_ha
 
 # timedatectl fails if no NTP service is installed.

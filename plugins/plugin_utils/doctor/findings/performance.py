@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from ....module_utils.doctor.redis import RedisState
 from ....module_utils.host.findings import Severity
-from ....module_utils.host.formatting import format_size
+from ....module_utils.host.formatting import format_duration, format_size
 from ....module_utils.redis.info import Info
-from ..diagnosis import Details, Diagnosis, DoctorFinding, format_duration, format_percent
+from ..diagnosis import Details, Diagnosis, DoctorFinding, format_percent
 from .memory import is_cache, suggest_maxmemory
 
 

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 
+from ....module_utils.host.formatting import format_duration
 from ....module_utils.host.quoting import format_extra_variable
 from ....module_utils.redis import health
 from ....module_utils.redis.instance.health import find_persistence_problems, select_persistence_errors
-from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Problem, format_duration, quote_shell_argument
+from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Problem, quote_shell_argument
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:

@@ -4,22 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 
-from ....module_utils.host.formatting import format_size
+from ....module_utils.host.formatting import format_duration, format_size
 from ....module_utils.redis import acl, health, topology, write_block
 from ....module_utils.redis.info import Info
 from ....module_utils.redis.topology import NodeState, View
 from ...redis.deployments import Deployment
-from ..diagnosis import (
-    Cause,
-    Diagnosis,
-    DoctorFinding,
-    Explanations,
-    Part,
-    Problem,
-    format_duration,
-    join_names,
-    quote_shell_argument,
-)
+from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Part, Problem, join_names, quote_shell_argument
 from .members import iter_redis_clusters
 
 REPEATED_FULL_SYNCS = 3

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from ....module_utils.doctor.activity import Activity, Clients, Prepared, Transaction
 from ....module_utils.doctor.postgres import NO_REPLY
 from ....module_utils.host.findings import Severity
-from ....module_utils.host.formatting import format_count
-from ....module_utils.host.quoting import escape_unprintable
+from ....module_utils.host.formatting import format_count, format_duration
+from ....module_utils.host.quoting import escape_unprintable, quote_identifier, quote_literal
 from ...citus.spec import Node
-from ..diagnosis import Details, Diagnosis, DoctorFinding, format_duration
-from ..psql import format_psql, format_termination, quote_identifier, quote_literal
+from ..diagnosis import Details, Diagnosis, DoctorFinding
+from ..psql import format_psql, format_termination
 
 # Citus's global process ID is the node ID times this number, plus the process ID (backend_data.c).
 GPID_FACTOR = 10**10

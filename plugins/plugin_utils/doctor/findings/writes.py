@@ -7,20 +7,11 @@ from collections.abc import Iterator
 
 from ....module_utils.doctor.activity import Activity, Slot
 from ....module_utils.host.findings import Severity
-from ....module_utils.host.formatting import format_count, format_size
-from ....module_utils.host.quoting import escape_unprintable
+from ....module_utils.host.formatting import format_count, format_duration, format_size
+from ....module_utils.host.quoting import escape_unprintable, quote_identifier, quote_literal
 from ...citus.spec import Node
-from ..diagnosis import (
-    Cause,
-    Details,
-    Diagnosis,
-    DoctorFinding,
-    Explanations,
-    Problem,
-    format_duration,
-    quote_shell_argument,
-)
-from ..psql import format_psql, format_reset, format_termination, quote_identifier, quote_literal
+from ..diagnosis import Cause, Details, Diagnosis, DoctorFinding, Explanations, Problem, quote_shell_argument
+from ..psql import format_psql, format_reset, format_termination
 from . import citus_ha
 
 READ_ONLY = "default_transaction_read_only"
