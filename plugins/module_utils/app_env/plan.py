@@ -132,7 +132,7 @@ def _find_foreign_text(want: File, have: FileState | None) -> str:
 
 def _describe_update(env: File, differences: list[str], change: edit.Edit) -> list[Finding]:
     keys = {"add": change.added, "change": change.changed, "remove": change.removed}
-    actions = [f"{verb} {', '.join(names)}" for verb, names in keys.items() if names]
+    actions = [f"{action} {', '.join(names)}" for action, names in keys.items() if names]
     if {*differences} - {"content"}:
         actions.append(f"set the owner {env.owner}:{env.group} and the mode {env.mode}")
     return [Finding.step("APP_ENV_UPDATE", f"edit {env.path}: {each}") for each in actions or ["update the comments"]]

@@ -102,7 +102,7 @@ class Snapshot:
     short_id: str
     time: str
     tags: list[str] = field(default_factory=list)
-    # The first ID of a snapshot whose tags have changed.
+    # Changing the tags gives a snapshot a new ID. This is the ID that it was created with, or "" if it still has it.
     original: str = ""
 
 

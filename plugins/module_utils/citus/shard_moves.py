@@ -69,10 +69,10 @@ def find_blockers(state: ClusterState, mode: TransferMode, hosts: Mapping[str, s
             )
     tables = state.tables_without_replica_identity
     if tables and mode == "auto":
-        verb, each = ("have", "each table") if len(tables) > 1 else ("has", "the table")
+        have, each = ("have", "each table") if len(tables) > 1 else ("has", "the table")
         yield Finding(
             "CITUS_REPLICA_IDENTITY_MISSING",
-            f"{', '.join(tables)} {verb} no primary key or replica identity, which shard moves require; add one to "
+            f"{', '.join(tables)} {have} no primary key or replica identity, which shard moves require; add one to "
             f"{each} (ALTER TABLE {tables[0]} REPLICA IDENTITY FULL). "
             "If you call the module directly, you can instead set shard_transfer_mode to `block_writes`",
         )

@@ -32,7 +32,7 @@ HEADROOM_BYTES, HEADROOM_RATIO = 1 << 20, 0.01
 
 
 def check_writes(host: str, info: Info, settings: Mapping[str, str]) -> Iterator[Finding]:
-    """Yield the reasons why a primary rejects writes. A retired site is not expected to accept any."""
+    """Yield the reasons why a primary rejects writes. That is expected if another site has replaced this one."""
     block = write_block.identify(settings.get(write_block.DIRECTIVE))
     if is_out_of_memory(info):
         yield Finding(

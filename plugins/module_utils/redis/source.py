@@ -169,7 +169,10 @@ def estimate_memory(state: SourceState, policy: str, backlog_bytes: int, copy_by
 
 
 def advise_maxmemory(needed_bytes: int) -> str:
-    """The default backlog grows with maxmemory, to 16 MB or a sixteenth of it."""
+    """Return a remedy that suggests a maxmemory with room for `needed_bytes` of data and the replication backlog.
+
+    The backlog counts towards maxmemory. Its default is 16 MB, or a sixteenth of maxmemory if that is more.
+    """
     return f"Set maxmemory to {((needed_bytes >> 20) + 17) * 11 // 10}mb or more in redis_config"
 
 

@@ -47,7 +47,7 @@ KNOWN = {
     "postgresql": "dict",
     "member_slots_ttl": "",
 }
-IN_LOCAL_FILE = "Remove it, because Patroni reads it from its configuration file, which Cistern writes"
+IN_LOCAL_FILE = "Remove it. This key belongs in Patroni's local configuration file, which Cistern manages"
 # {key: remedy}
 MANAGED = {
     "pause": "Use patronictl pause instead",

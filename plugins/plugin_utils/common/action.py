@@ -46,7 +46,7 @@ def format_step(step: str) -> str:
 
 
 def _format_prediction(step: str) -> str:
-    """Insert "would" after the code of a step, whose text starts with a verb unless it is a warning."""
+    """Insert "would" after the code of a step, whose text is an imperative unless it is a warning."""
     text = strip_code(step)
     return step if text.startswith("warning: ") else f"{step.removesuffix(text)}would {text}"
 

@@ -350,7 +350,7 @@ def validate_inventory(
             continue
         result = observed.get(name)
         is_installed = is_adoption or (result is not None and instance.flavor.server in result.facts.packages)
-        problems = _judge_unverified(_validate_instance(instance, result), is_installed, offline or result is not None)
+        problems = _rate_unverified(_validate_instance(instance, result), is_installed, offline or result is not None)
         found += (affect(each, [name]) for each in problems)
     sentinel_only = tls_checks.list_sentinel_only_holders(spec, described)
     for holder in sentinel_only:
@@ -394,7 +394,7 @@ def _validate_instance(instance: Instance, observed: RedisObservation | None) ->
     ]
 
 
-def _judge_unverified(problems: list[Finding], is_installed: bool, is_last_check: bool) -> Iterator[Finding]:
+def _rate_unverified(problems: list[Finding], is_installed: bool, is_last_check: bool) -> Iterator[Finding]:
     """Yield the problems of one instance, with each Unverified as an error, as a warning, or not at all."""
     is_invalid = any(each.is_critical and not isinstance(each, Unverified) for each in problems)
     for each in problems:

@@ -133,7 +133,7 @@ def test_removed_citus_node_is_reconfigured_only_to_stop_postgresql_from_startin
     assert detect_changes(starts) is False
 
 
-def test_host_with_redis_is_judged_by_the_facts_of_its_citus_node():
+def test_host_with_redis_uses_the_facts_of_its_citus_node():
     assert detect_changes(facts={}, citus_facts=FACTS) is False
     assert detect_changes(citus_facts={}) is True
 

@@ -90,7 +90,7 @@ class Job(job.Job[CitusJobConfig, JobState]):
         self.call_when_unlocked(command, *options)
         return Finding(
             "BACKUP_STANZA_RECREATED",
-            f"{self.config.shown} had no backups or WAL of {self.config.stanza}, so they start anew",
+            f"{self.config.shown} had no backups or WAL of {self.config.stanza}, so it is now initialized again",
             "If you expected earlier backups there, check that the repository is mounted, and who deleted them",
         ).as_warning()
 

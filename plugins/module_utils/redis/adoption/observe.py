@@ -179,9 +179,9 @@ def _read_as_server() -> Iterator[None]:
 
 
 def _list_foreign_paths(data: str = "", log: str = "", acl_file: str = "") -> list[str]:
-    """Return those of the data directory, log file and ACL file that the first run would open to the server's user.
+    """Return the given paths that the server's user does not own. The first run would give that user access to them.
 
-    That user must already own the data directory, the directory of the log, and the ACL file or its directory.
+    For the log file, the owner of its directory counts. For the ACL file, owning the file or its directory is enough.
     """
 
     def is_owned(path: str) -> bool:

@@ -120,7 +120,7 @@ def _query_instance(spec: HealthSpec, node: Node) -> _Reply:
 
 
 def _probe_primary(client: Client, state: NodeState, view: NodeView | None) -> probe.Failure | None:
-    """Probe a primary. A follower of an external primary and a retired site are read-only on purpose."""
+    """Probe a primary. It is read-only on purpose if it replicates an external primary, or after a site failover."""
     prefix = ""
     if view:
         own = view.entries.get(view.id)

@@ -81,7 +81,7 @@ def build_topology(spec: ClusterSpec, state: ClusterState, check_joining: bool =
     declared = {each.endpoint for each in spec.nodes}
     validate_unique_node_ids(views, hosts)
     members = find_cluster_members(views)
-    # A leaving node that is no longer a member has already left.
+    # Ignore a node that is being removed once it is no longer a cluster member.
     views = {endpoint: view for endpoint, view in views.items() if endpoint in declared or endpoint in members}
     owner = compute_slot_owners(views.values())
     if check_joining and len(members) < len(views):

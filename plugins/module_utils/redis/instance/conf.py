@@ -162,7 +162,7 @@ def _list_save_points(rows: Rows) -> list[str]:
 def _format_final_save_points(rows: Rows) -> str:
     """Return the `save` lines for the end of redis.conf, which replace the save points of any included file.
 
-    For Redis 7 and later, all save points go on one line, because only the last `save` line counts after an include.
+    For Redis 7 and later, all save points share one line, because only the last `save` line counts after an include.
     For Redis 6, each save point needs its own line.
     """
     points = _list_save_points(rows)

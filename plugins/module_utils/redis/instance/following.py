@@ -30,7 +30,7 @@ def resolve_role(spec: InstanceSpec, seconds: float) -> InstanceSpec:
         or (spec.deployment and source.is_any_promoted(spec.deployment.nodes, state.passwords or [spec.password]))
     ):
         return replace(member, users=[*spec.users, source.PROMOTED])
-    # A retired site would otherwise accept writes just before it starts to follow.
+    # A site that its standby has replaced would otherwise accept writes just before it starts to follow.
     reopen = write_block.format_reopen_confirmation(spec.deployment_name)
     spec = replace(spec, confirm=[each for each in spec.confirm if each.strip() != reopen])
     if not spec.source or not _would_be_primary(member, state):

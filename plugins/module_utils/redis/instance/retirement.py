@@ -1,4 +1,4 @@
-"""Keep the write block of a retired site, which another site has replaced. Does no I/O.
+"""Keep writes blocked on a site that is retired: its standby has been promoted to replace it. Does no I/O.
 
 The block stays while the site follows the other one. Only its own promotion or a confirmation lifts it.
 """
@@ -42,8 +42,8 @@ def refuse_unconfirmed_reopening(spec: InstanceSpec, state: InstanceState) -> No
     if _find_own_block(spec, state) >= Block.PROMOTION:
         risk = Risk(
             "REDIS_SITE_PARTLY_RETIRED",
-            f"{spec.host} has the write block of a retired site, but the primary of {spec.deployment_name} accepts "
-            "writes. This run would lift the block.",
+            f"{spec.host} blocks writes because another site was promoted, but the primary of "
+            f"{spec.deployment_name} accepts writes. This run would lift the block.",
             f"If another site is active, run CONFIG SET {DIRECTIVE} {Block.OPERATOR.value} on that primary and rerun.",
             write_block.format_reopen_confirmation(spec.deployment_name),
         )
@@ -54,8 +54,8 @@ def warn_of_reopening(spec: InstanceSpec, state: InstanceState) -> Iterator[Find
     if _is_reopening(spec) and _find_own_block(spec, state) >= Block.PROMOTION:
         yield Finding(
             "REDIS_SITE_REOPENED",
-            f"this run reopens the retired site of {spec.deployment_name}, which then accepts writes, but lacks those "
-            "of the site that replaced it",
+            f"this run lets {spec.deployment_name} accept writes again, although another site has replaced it. "
+            "It lacks the writes of that site",
             "Make sure that the other site is stopped, or both sites will accept writes",
         ).as_warning()
 

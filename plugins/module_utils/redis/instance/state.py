@@ -120,7 +120,7 @@ class InstanceState:
 
     @property
     def is_retired(self) -> bool:
-        """Whether the instance must have the write block of a retired site; see retirement.py."""
+        """Whether the instance must block writes because another site has replaced its own; see retirement.py."""
         return write_block.is_retired(self.wanted.get(write_block.DIRECTIVE))
 
     def get_text(self, path: str) -> str:

@@ -121,7 +121,7 @@ class Guard:
         return True
 
     def update_write_block(self, situation: Situation) -> None:
-        """Add or lift the write block of a retired site in redis.conf."""
+        """In redis.conf, add or lift the write block that the promotion of another site has set."""
         name = write_block.DIRECTIVE
         own = write_block.identify(self.settings.get(name))
         if (block := decide_write_block(own, situation)) is own:

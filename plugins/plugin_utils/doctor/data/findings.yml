@@ -271,7 +271,7 @@ __doctor_findings:
     caused_by: [disk, not_saving]
     caused_by_peer: [REDIS_DISK_ERROR]
   REDIS_SITE_RETIRED: {severity: warning, topic: Replication, means: the deployment rejects writes because another site was promoted}
-  REDIS_SITE_PARTLY_RETIRED: {severity: warning, topic: Replication, means: only some members have the write block of a retired site}
+  REDIS_SITE_PARTLY_RETIRED: {severity: warning, topic: Replication, means: only some members block writes after another site was promoted}
   REDIS_SOURCE_IGNORED: {severity: note, topic: Replication, means: a promoted deployment ignores its external primary}
   REDIS_SOURCE_FOLLOWED: {severity: note, topic: Replication, means: the deployment follows an external primary with the lag shown}
   REDIS_SOURCE_RETIRED: {severity: warning, topic: Replication, means: "the external primary is retired, so neither site accepts writes"}

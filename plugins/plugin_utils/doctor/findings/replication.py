@@ -114,7 +114,7 @@ def find_follower(case: Diagnosis, deployment: Deployment) -> str:
 
 
 def _check_site(case: Diagnosis, deployment: Deployment, infos: Mapping[str, Info]) -> Iterator[DoctorFinding]:
-    """Report the write block of a retired site, and a redis_external_primary that has no effect."""
+    """Report a write block from the promotion of another site, and a redis_external_primary that has no effect."""
     if find_follower(case, deployment):
         return
     states = {host: state for host in infos if (state := case.get_evidence(host).redis)}
@@ -130,7 +130,7 @@ def _check_site(case: Diagnosis, deployment: Deployment, infos: Mapping[str, Inf
             evidence = {"next": health.explain_ignored_source(deployment.name).remedy}
             yield case.make_finding("REDIS_SOURCE_IGNORED", host, text, evidence, fix)
         if deployment.traits.replicated and 0 < len(retired) < len(states):
-            text = "Only some members have the write block of a retired site, so a failover can start or stop writes."
+            text = "Another site was promoted, but only some members block writes. A failover can start or stop writes."
             yield case.make_finding("REDIS_SITE_PARTLY_RETIRED", host, text, {"blocked": join_names(retired)}, fix)
 
 

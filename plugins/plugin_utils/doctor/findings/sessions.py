@@ -164,9 +164,9 @@ def _check_prepared_transactions(case: Diagnosis, node: Node, activity: Activity
                 fix = format_psql(primary, "SELECT recover_prepared_transactions()", database=primary.database)
         else:
             evidence["recovery"] = "Find out whether its transaction manager has committed it elsewhere."
-            for label, verb in (("to commit it", "COMMIT"), ("to discard it", "ROLLBACK")):
+            for label, end in (("to commit it", "COMMIT"), ("to discard it", "ROLLBACK")):
                 evidence[label] = format_psql(
-                    node, f"{verb} PREPARED {quote_literal(each.name)}", database=each.database
+                    node, f"{end} PREPARED {quote_literal(each.name)}", database=each.database
                 )
         kind = "CITUS_LOCK_QUEUE" if each.waiters else "CITUS_PREPARED_TRANSACTION_OLD"
         yield case.make_finding(kind, host, text, evidence, fix)

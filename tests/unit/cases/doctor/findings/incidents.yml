@@ -65,7 +65,7 @@ client-probe-failed:
       watch1: {app: {redis: {192.0.2.11 6379: {failure: {operation: write, reply: ERR never seen before}}}}}
     findings: [watch1 CLIENT_PROBE_FAILED]
     finding: {message: [192.0.2.11 6379], evidence: [ERR never seen before], fix: ''}
-  # A retired site is read-only on purpose.
+  # A site that its standby has replaced is read-only on purpose.
   quiet:
     have:
       watch1: {app: {redis: {192.0.2.11 6379: {failure: {operation: write, reply: NOREPLICAS Not enough good replicas}}}}}
