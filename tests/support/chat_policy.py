@@ -1,10 +1,10 @@
-"""The cache policy of the shipped inventories, which is that of the Redis setup guide."""
+"""The cache policy of the lab's chat application, which is that of the Redis setup guide."""
 
 from pathlib import Path
 
 import yaml
 
-PATH = Path(__file__).resolve().parents[2] / "inventories/production/group_vars/cache/cache.yml"
+PATH = Path(__file__).resolve().parents[2] / "inventories/lab/group_vars/cache/cache.yml"
 # cache_families, cache_ttls and cache_events.
 VARIABLES = yaml.safe_load(PATH.read_text(encoding="utf-8"))
 

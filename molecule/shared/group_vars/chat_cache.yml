@@ -1,1 +1,1 @@
-../../../inventories/production/group_vars/cache/cache.yml
+../../../inventories/lab/group_vars/cache/cache.yml

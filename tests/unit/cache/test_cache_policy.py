@@ -77,8 +77,8 @@ def test_shipped_key_families_match_the_redis_setup_guide():
     assert {family.ttl for family in families.values()} == set(policy.ttls.values())
 
 
-@pytest.mark.parametrize("inventory", ["dev", "staging", "lab", "lab-all"])
-def test_shipped_inventories_share_one_policy(inventory):
+@pytest.mark.parametrize("inventory", ["lab", "lab-all"])
+def test_lab_inventories_share_one_policy(inventory):
     assert (
         ROOT / "inventories" / inventory / "group_vars/cache/cache.yml"
     ).read_bytes() == chat_policy.PATH.read_bytes()

@@ -1,1 +1,1 @@
-../../../production/group_vars/cache/cache.yml
+../../../lab/group_vars/cache/cache.yml

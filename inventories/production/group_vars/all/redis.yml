@@ -5,5 +5,5 @@ redis_password: "{{ vault_redis_password }}"
 redis_sentinel_password: "{{ vault_redis_sentinel_password }}"
 redis_package_hold: true
 redis_config:
+  maxmemory: 4gb
   slowlog-log-slower-than: 5000
-  latency-monitor-threshold: 100

@@ -4,6 +4,7 @@ redis_deployment: sessions
 redis_mode: sentinel
 redis_instance: sessions
 redis_port: 6380
+# These override redis_config in group_vars/all/redis.yml.
 redis_group_config:
   maxmemory: 1gb
   maxmemory-policy: noeviction

@@ -4,4 +4,4 @@ redis_password: "{{ vault_redis_password }}"
 # Clients use this password to discover the primary.
 redis_sentinel_password: "{{ vault_redis_sentinel_password }}"
 redis_config:
-  latency-monitor-threshold: 100
+  maxmemory: 512mb

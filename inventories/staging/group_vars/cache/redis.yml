@@ -1,8 +1,6 @@
 ---
 redis_deployment: cache
 redis_mode: sentinel
-redis_group_config:
-  maxmemory: 512mb
 # The application's login. It can run caches, locks and job queues, and cannot administer Redis.
 redis_users:
   - name: chat
