@@ -137,6 +137,7 @@ nav:
       - concepts/security.md
       - concepts/reliability.md
       - concepts/performance.md
+      - concepts/support.md
       - concepts/ubuntu.md
       - concepts/versions.md
       - concepts/limitations.md
