@@ -77,7 +77,7 @@ class CitusSite(Site):
             "citus_database": DATABASE,
             "citus_port": node.port,
             "citus_pgbouncer_port": self.port,
-            "citus_pgbouncer_pool_mode": pgbouncer.pool_mode,
+            "citus_pgbouncer_pool_mode": self.want["hosts"]["coordinator"]["citus_pgbouncer_pool_mode"],
             "pool_size": pgbouncer.pool_size,
             "hba_path": str(node.directory / "hba"),
             "settings": pgbouncer.settings,
