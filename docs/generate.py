@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Generate docs/reference/, the monitoring role's Grafana dashboards and default runbook URL, and CHANGELOG.md.
+Update the defaults of the Redis and Citus roles, and the thresholds in the doctor's page.
 
 docs/generate.py            write the files
 docs/generate.py --check    write nothing; list outdated files and exit with status 1 if there are any
@@ -9,6 +10,7 @@ import sys
 
 from generator.changelog import render_changelog
 from generator.dashboards import render_dashboards
+from generator.defaults import render_defaults, render_doctor_thresholds
 from generator.directives import render_directives
 from generator.doctor import render_findings
 from generator.modules import render_filters, render_modules
@@ -51,6 +53,7 @@ def main():
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit(__doc__.strip())
     single_files = {**render_runbook_defaults(read_repository_url()), "CHANGELOG.md": render_changelog()}
+    single_files |= render_defaults() | render_doctor_thresholds()
     if not sys.argv[1:]:
         # The reference is rendered from the argument specs, so they are written first.
         for path, text in single_files.items():

@@ -12,6 +12,7 @@ import jinja2
 import pytest
 import redis_specs
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings as citus_settings
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import inventory as citus_inventory
 from ansible_collections.cistern.core.plugins.plugin_utils.common import role_files
@@ -19,6 +20,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.common.hostvars impor
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import directives
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import schema as redis_schema
 from fast_yaml import load_yaml
+from generator.defaults import update_defaults
 from generator.sources import read_documentation
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -82,6 +84,41 @@ def test_role_defaults_match_the_argument_spec(role):
             value = f"{unnamed}, or {with_name} for a named instance"
         assert documented == value, name
         assert type(documented) is type(value), name
+
+
+def read_settings_shown_in_defaults(role):
+    """Return the settings in the introduction of a role's defaults."""
+    text = (role / "defaults/main.yml").read_text(encoding="utf-8")
+    return load_yaml("\n".join(re.findall(r"^#     (.*)", text, re.MULTILINE)))
+
+
+def test_redis_defaults_show_the_baseline():
+    shown = read_settings_shown_in_defaults(REDIS)
+    baseline = {"appendonly": False, **role_files.load_vars("redis")["__redis_baseline"]}
+    assert {"maxmemory", "maxmemory-policy", "save", "appendonly", "loglevel"} <= {*shown}
+    assert shown == {name: baseline[name] for name in shown}
+
+
+def test_citus_defaults_show_the_computed_settings():
+    shown = read_settings_shown_in_defaults(CITUS)
+    machine = citus_settings.Machine(memory_mb=4096, cores=2, version=(17, 0), volume_mb=128 * 1024)
+    computed = citus_settings.compute_default_settings(machine, nodes=3, clients=100)
+    assert "shared_buffers" in shown and shown == {name: computed[name] for name in shown}
+
+
+def test_generator_updates_defaults_and_keeps_their_headings_and_expressions():
+    before = '# -- Heading\n# Stale.\nport: 1  # noqa: rule\n# Deleted.\ngone: 1\npath: "{{ port }}"\n'
+    options = {
+        "tls": {"description": ["TLS mode."], "default": "off", "choices": ["off", "both"]},
+        "password": {"description": ["Password."], "required": True},
+        "path": {"description": ["Path of C(a.conf). Details."], "default": "the port"},
+        "port": {"description": ["Port. Details.", "0 means none."], "default": 0},
+    }
+    assert update_defaults(before, options).splitlines() == [
+        *("# -- Heading", "# Port. 0 means none.", "port: 0  # noqa: rule"),
+        *("# Path of a.conf.", 'path: "{{ port }}"'),
+        *("# TLS mode. One of: off, both.", "tls: 'off'"),
+    ]
 
 
 def literal_defaults(role):
