@@ -1,6 +1,7 @@
 """The roles in other plays, through ansible-playbook. The hosts are unreachable, so validation must come first."""
 
 import json
+import os
 import re
 
 import plays
@@ -95,6 +96,34 @@ def test_playbook_fails_if_its_inventory_group_is_missing(run, playbook):
 def test_playbook_gathers_the_facts_that_variables_use(run):
     variables = {"redis_password": PASSWORD, "redis_config": {"maxmemory": "{{ ansible_memtotal_mb // 4 }}mb"}}
     run("validate", groups={"redis": {"hosts": {"h1": {"ansible_connection": "local"}}, "vars": variables}})
+
+
+def read_documented_memory_shares():
+    """Return the expressions for half of the memory: the exact one, and the rounded one."""
+    page = (ROOT / "docs/redis/configure.md").read_text(encoding="utf-8")
+    return re.findall(r'"(\{\{ ansible_facts.*?mb)"', page)
+
+
+@pytest.mark.parametrize(("index", "step_mb"), [(0, 1), (1, 256)])
+def test_documented_maxmemory_is_a_share_of_the_machines_memory(run, index, step_mb):
+    share = {"maxmemory": read_documented_memory_shares()[index]}
+    variables = {"redis_password": PASSWORD, "redis_mode": "replication", "redis_config": share}
+    hosts = {name: {**HOSTS[name], "ansible_connection": "local"} for name in ("h1", "h2")}
+    groups = {"redis": {"hosts": hosts, "vars": variables}}
+    run("validate", groups=groups)
+
+    # The refusal of a smaller member reports the value of the other one.
+    hosts["h2"]["redis_host_config"] = {"maxmemory": "64mb"}
+    half_mb = os.sysconf("SC_PHYS_PAGES") * os.sysconf("SC_PAGE_SIZE") >> 21
+    messages = extract_messages(run("validate", groups=groups, fails=True))
+    assert Message("REDIS_MAXMEMORY_MISMATCH", "h1", half_mb // step_mb * step_mb) in messages
+
+
+def test_playbook_fails_if_a_host_whose_variables_use_facts_is_unreachable(run):
+    variables = {"redis_password": PASSWORD, "redis_config": {"maxmemory": read_documented_memory_shares()[0]}}
+    hosts = {"h1": {"ansible_connection": "local"}, "h2": HOSTS["h2"]}
+    groups = {"redis": {"hosts": hosts, "vars": variables}}
+    assert "UNREACHABLE" in run("validate", "--limit", "h1", groups=groups, fails=True)
 
 
 def fail_citus_configuration_on_h1(run, *later_tasks, needs_revert):
