@@ -36,11 +36,7 @@ CHECKS = (
     *(hosts, services, network, access, users, updates, replication, sentinel, members, shards, persistence),
     *(memory, performance, application, database, citus_ha, sessions, writes, successors),
 )
-EXPLANATIONS = {
-    code: explain
-    for module in (access, replication, sentinel, shards, persistence, memory, database, citus_ha, writes)
-    for code, explain in module.EXPLANATIONS.items()
-}
+EXPLANATIONS = {code: explain for module in CHECKS for code, explain in getattr(module, "EXPLANATIONS", {}).items()}
 
 
 def collect_findings(case: Diagnosis) -> list[DoctorFinding]:
