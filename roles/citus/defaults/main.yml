@@ -7,10 +7,10 @@
 # Put the ones that you want to change into citus_config. The others keep their defaults.
 #
 #   citus_config:
-#     shared_buffers: 1GB                 # a quarter of the memory
-#     effective_cache_size: 3GB           # three quarters of the memory
+#     shared_buffers: 1024MB              # a quarter of the memory
+#     effective_cache_size: 3072MB        # three quarters of the memory
 #     maintenance_work_mem: 256MB         # a sixteenth of the memory, from 64MB to 2GB
-#     max_wal_size: 4GB                   # WAL between checkpoints; less on a small volume
+#     max_wal_size: 4096MB                # WAL between checkpoints; less on a small volume
 #     log_min_duration_statement: 1s      # slower statements are logged
 #
 # `make docs` copies the comments and literal values below from meta/argument_specs.yml. docs/reference/citus.md has the full descriptions.
