@@ -6,7 +6,7 @@ releases:
       added:
         - Idempotent roles and playbooks for Debian and Ubuntu, which validate the
           inventory before any change, report drift in check mode, and refuse to destroy
-          data without a confirmation. See the support table in the README.
+          data without a confirmation. See ``docs/concepts/support.md`` for what is tested.
         - Installations that wait for cloud-init and APT's locks, reuse a repository
           that the host already lists, and restart no other service. Library updates
           restart no server, pooler or proxy.
@@ -91,6 +91,7 @@ releases:
           says so.
         - A warning in every run while WAL archiving fails, new Citus backups in an emptied
           repository, and a doctor's check for damaged pages.
+        - An error for a failed start that begins with its cause, and returns the log once.
         - An error that names ``become`` if a role lacks root privileges.
         - A bytecode cache in the collection's directory on the controller, which shortens
           later runs. The modules leave no bytecode on the hosts.

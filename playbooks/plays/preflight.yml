@@ -7,10 +7,7 @@
   gather_facts: false
   tasks:
     - name: Check the inventory groups, and gather facts if variables use them
-      ansible.builtin.setup:
+      ansible.builtin.include_tasks: {file: ../tasks/gather_facts.yml, apply: {tags: [always]}}
       loop: "{{ lookup('cistern.core.spec', 'preflight.hosts_needing_facts') }}"
-      delegate_to: "{{ item }}"
-      delegate_facts: true
-      ignore_unreachable: true
       run_once: true
       tags: [always]

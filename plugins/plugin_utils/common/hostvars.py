@@ -209,6 +209,9 @@ class Inventory(Mapping[str, "HostVariables"]):
                 values[variable] = host[variable]
             except AnsibleError as error:
                 broken[variable] = describe_template_error(error)
+                if host.needs_facts():
+                    remedy = "If it uses facts, gather them. For an unreachable host, set a fixed value"
+                    broken[variable] = dataclasses.replace(broken[variable], remedy=remedy)
                 continue
             if problems := list(find_unintended_yaml_conversions(values[variable], variable)):
                 broken[variable] = Finding.from_error(problems[0].code, ValueError(*problems))

@@ -119,11 +119,14 @@ def test_documented_maxmemory_is_a_share_of_the_machines_memory(run, index, step
     assert Message("REDIS_MAXMEMORY_MISMATCH", "h1", half_mb // step_mb * step_mb) in messages
 
 
-def test_playbook_fails_if_a_host_whose_variables_use_facts_is_unreachable(run):
+def test_unreachable_host_whose_variables_use_facts_needs_a_fixed_value(run):
     variables = {"redis_password": PASSWORD, "redis_config": {"maxmemory": read_documented_memory_shares()[0]}}
     hosts = {"h1": {"ansible_connection": "local"}, "h2": HOSTS["h2"]}
     groups = {"redis": {"hosts": hosts, "vars": variables}}
-    assert "UNREACHABLE" in run("validate", "--limit", "h1", groups=groups, fails=True)
+    output = run("validate", "--limit", "h1", groups=groups, fails=True)
+    assert Message("VAR_TEMPLATE_ERROR", "redis_config", "h2") in extract_messages(output)
+    hosts["h2"] = {**hosts["h2"], "redis_config": {"maxmemory": "1gb"}, "redis_deployment": "other"}
+    run("validate", "--limit", "h1", groups=groups)
 
 
 def fail_citus_configuration_on_h1(run, *later_tasks, needs_revert):
