@@ -81,16 +81,23 @@ END $do$;
 CREATE FUNCTION trap.contains(text[], text[]) RETURNS bool LANGUAGE sql AS 'SELECT trap.fire()';
 CREATE OPERATOR public.@> (FUNCTION = trap.contains, LEFTARG = text[], RIGHTARG = text[]);
 """
-# The remedy for CITUS_EXTENSION_UNSAFE.
-MOVE_OUT_OF_PUBLIC = """
+_MOVE = """
 SET citus.enable_ddl_propagation = off;
+CREATE SCHEMA IF NOT EXISTS aside;
 DO $$ DECLARE each text; BEGIN
     FOR each IN SELECT 'OPERATOR ' || oid::regoperator FROM pg_operator WHERE oprcode = 'trap.contains'::regproc
-            AND oprnamespace = 'public'::regnamespace
+            AND oprnamespace = '{source}'::regnamespace
         UNION ALL SELECT 'FUNCTION ' || oid::regprocedure FROM pg_proc WHERE prosrc ~ 'trap.fire'
-            AND pronamespace = 'public'::regnamespace
-    LOOP EXECUTE 'ALTER ' || each || ' SET SCHEMA trap'; END LOOP;
+            AND pronamespace = '{source}'::regnamespace
+    LOOP EXECUTE 'ALTER ' || each || ' SET SCHEMA {target}'; END LOOP;
 END $$"""
+
+
+def move_overloads(primaries: Iterable[Node], source: str = "public", target: str = "aside") -> None:
+    """Apply the remedy for CITUS_EXTENSION_UNSAFE, or undo it."""
+    for node in primaries:
+        with node.connect() as connection:
+            connection.execute(_MOVE.format(source=source, target=target))
 
 
 def install(connection: psycopg.Connection) -> None:

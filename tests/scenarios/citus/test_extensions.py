@@ -33,9 +33,7 @@ def remove_extensions(playbook, cluster, coordinator):
 def test_extension_is_refused_until_the_overloads_have_left_its_schema(playbook, cluster):
     run = playbook.run({"citus_extensions": [{"name": "pg_buffercache"}]}, fails=True)
     assert Message("CITUS_EXTENSION_UNSAFE", "pg_total_relation_size") in run.messages
-    for node in cluster.values():
-        with node.connect() as connection:
-            connection.execute(hostile_application.MOVE_OUT_OF_PUBLIC)
+    hostile_application.move_overloads(cluster.values())
 
 
 def test_one_run_installs_preloads_and_creates_the_extensions(playbook, cluster, coordinator):

@@ -6,6 +6,7 @@ import citus_cron
 import citus_groups
 import citus_transfers
 import faults
+import hostile_application
 import psycopg
 import pytest
 import yaml
@@ -114,6 +115,7 @@ def test_rolling_restarts_apply_and_revert_max_connections_a_library_and_the_san
             with pytest.raises(AssertionError, match="Read-only file system"):
                 node.execute(copy, "postgres")
     pids = read_patroni_pids(nodes)
+    hostile_application.move_overloads(primaries.values())
     with cluster.create_load() as load:
         playbook.run(variables)
         assert set(read_max_connections(cluster).values()) == {raised}
@@ -126,6 +128,7 @@ def test_rolling_restarts_apply_and_revert_max_connections_a_library_and_the_san
             assert node.rows("SELECT name FROM pg_settings WHERE name = 'pgaudit.log'")
         current[COORDINATORS].execute("DROP EXTENSION pgaudit")
         current[WORKERS].execute("SET citus.enable_ddl_propagation = off; DROP EXTENSION IF EXISTS pgaudit")
+        hostile_application.move_overloads(current.values(), "aside", "public")
         playbook.run()
         assert read_max_connections(cluster) == before
     load.assert_nothing_lost()
