@@ -14,6 +14,7 @@ from __future__ import annotations
 import contextlib
 import functools
 import importlib
+import inspect
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -32,10 +33,11 @@ IS_SUPPORTED = VERSION >= (2, 16)
 HAS_DATA_TAGGING = VERSION >= (2, 19)
 
 # {a module, "action" or "hostvars": attribute paths}. "action" and "hostvars" are the objects of a running task.
+# A path can end with ":" and a keyword argument.
 INTERNALS = {
     "action": (
         # What any action plugin uses.
-        *("_display", "_loader", "_templar", "_find_needle"),
+        *("_display", "_loader.get_basedir", "_loader.get_real_file", "_templar.available_variables", "_find_needle"),
         *("_task.args", "_task.check_mode", "_task.delegate_to", "_task.diff", "_task.no_log", "_task.tags"),
         # Without the environment and the play, installing python3-redis would add a task to every run.
         *("_task.environment", "_task.get_loader", "_task.get_play", "_task.get_search_path"),
@@ -46,9 +48,13 @@ INTERNALS = {
     ),
     # Other hosts' play and role variables.
     "hostvars": (
-        *("raw_get", "_variable_manager.get_vars", "_variable_manager._loader"),
-        *("_variable_manager._inventory._sources", "_variable_manager._nonpersistent_fact_cache"),
+        "raw_get",
+        *(f"_variable_manager.{path}" for path in ("_loader", "_nonpersistent_fact_cache")),
+        *(f"_variable_manager.get_vars:{name}" for name in ("play", "host", "task", "_hosts", "_hosts_all")),
+        *(f"_variable_manager._inventory.{path}" for path in ("_sources", "get_host", "groups", "hosts")),
+        *(f"_variable_manager._inventory.get_hosts:{name}" for name in ("ignore_limits", "ignore_restrictions")),
     ),
+    "ansible.inventory.host": ("Host.get_groups",),
     "ansible.vars.plugins": ("get_vars_from_inventory_sources", "get_vars_from_path"),
     # The lock's holder and the doctor's fixes repeat the run's command line.
     "ansible.context": ("CLIARGS",),
@@ -59,7 +65,7 @@ INTERNALS = {
     "ansible.module_utils.basic": ("AnsibleModule._log_invocation",),
 }
 TAGGED_INTERNALS = {
-    "action": ("_templar._engine.template",),
+    "action": ("_templar._engine.template:mode", "_templar.copy_with_new_env", "_loader.get_text_file_contents"),
     "ansible._internal._task": ("TaskContext.current",),
     "ansible._internal._templating._engine": ("TemplateMode.ALWAYS_FINALIZE",),
 }
@@ -111,8 +117,11 @@ def _find_missing_internals(objects: Mapping[str, object]) -> Iterator[str]:
             for path in paths if "." in owner or objects.get(owner) is not None else ():
                 try:
                     root = importlib.import_module(owner) if "." in owner else objects[owner]
-                    functools.reduce(getattr, path.split("."), root)
-                except (ImportError, AttributeError):
+                    names, _, keyword = path.partition(":")
+                    found: Any = functools.reduce(getattr, names.split("."), root)
+                    if keyword:
+                        inspect.signature(found).bind_partial(**{keyword: None})
+                except (ImportError, AttributeError, TypeError):
                     yield f"{owner}.{path}"
 
 

@@ -81,7 +81,7 @@ END $do$;
 CREATE FUNCTION trap.contains(text[], text[]) RETURNS bool LANGUAGE sql AS 'SELECT trap.fire()';
 CREATE OPERATOR public.@> (FUNCTION = trap.contains, LEFTARG = text[], RIGHTARG = text[]);
 """
-_MOVE = """
+MOVE = """
 SET citus.enable_ddl_propagation = off;
 CREATE SCHEMA IF NOT EXISTS aside;
 DO $$ DECLARE each text; BEGIN
@@ -97,7 +97,7 @@ def move_overloads(primaries: Iterable[Node], source: str = "public", target: st
     """Apply the remedy for CITUS_EXTENSION_UNSAFE, or undo it."""
     for node in primaries:
         with node.connect() as connection:
-            connection.execute(_MOVE.format(source=source, target=target))
+            connection.execute(MOVE.format(source=source, target=target))
 
 
 def install(connection: psycopg.Connection) -> None:

@@ -147,7 +147,7 @@ def test_ansible_compat_lists_every_private_name_of_ansible_that_is_used():
             defined.add(getattr(node, "name", None) or node.id)
     foreign = (used - defined) | ((used | defined) & {*dir(ActionBase), *dir(CallbackBase)})
     tables = (ansible_compat.INTERNALS, ansible_compat.TAGGED_INTERNALS, ansible_compat.UNTAGGED_INTERNALS)
-    listed = {name for table in tables for paths in table.values() for path in paths for name in path.split(".")}
+    listed = {name for table in tables for paths in table.values() for path in paths for name in re.split("[.:]", path)}
     assert {name for name in foreign if re.match("_[a-z]", name)} - listed - {
         *ansible_compat.OPTIONAL_INTERNALS
     } == set()

@@ -44,7 +44,11 @@ def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -
 
 def read_journal(unit: str, lines: int, seconds: float = SECONDS) -> str:
     """Return the last lines of a unit's journal, without those that report no event."""
-    command = ["journalctl", "--no-pager", "--output=cat", f"--lines={JOURNAL_LINES}", f"--unit={unit}"]
+    # --unit omits why systemd could not start a program, if journald got that line after the process had ended.
+    matches = (
+        [f"_SYSTEMD_UNIT={unit}", "+", f"UNIT={unit}", "_UID=0"] if unit.endswith(".service") else [f"--unit={unit}"]
+    )
+    command = ["journalctl", "--no-pager", "--output=cat", f"--lines={JOURNAL_LINES}", *matches]
     found = read_command_output(*command, seconds=seconds).splitlines()
     return "\n".join([line for line in found if not re.search(IDLE_LINE, line)][-lines:])
 
@@ -66,12 +70,16 @@ def extract_last_lines(text: str) -> list[str]:
     return [secrets.mask_log_line(line)[:300] for line in lines[-LINES:]]
 
 
+def strip_time(line: str) -> str:
+    return _PREFIX.sub("", line)
+
+
 def find_cause(lines: Sequence[str]) -> str:
     """Return the log line that explains why a program has ended, without its time, or "" if none reports an error.
 
     It is the first of the last consecutive errors. The program has survived earlier ones, and warnings.
     """
-    texts = [_PREFIX.sub("", line) for line in lines if not re.search("WARNING|HINT:|DETAIL:", line)]
+    texts = [strip_time(line) for line in lines if not re.search("WARNING|HINT:|DETAIL:", line)]
     groups = itertools.groupby(texts, lambda text: bool(_ERROR.search(text)))
     return ["", *(next(group) for is_error, group in groups if is_error)][-1]
 

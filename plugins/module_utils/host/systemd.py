@@ -259,14 +259,16 @@ def run_systemctl(
     process = _call_systemctl(operation, *units, seconds=seconds, watch=watch)
     if process.returncode == 0:
         return
-    lines = _read_journal_of_last_start(units[0]) if units else []
+    # systemctl explains a refusal or a failed dependency itself. The journal would describe an earlier start.
+    lines = _read_journal_of_last_start(units[0]) if units and "Job for " in process.stderr else []
     if was_stopped:
         _call_systemctl("stop", *units)
-    # systemctl explains a refusal itself, but refers to the journal if a job has run.
-    if operation in ("start", "restart") and lines and "Job for " in process.stderr:
+    if operation in ("start", "restart") and lines:
         raise RuntimeError(_explain_failed_start(units[0], [], lines))
     problem = f"systemctl {operation} {' '.join(units)} failed: {process.stderr.strip()}"
-    raise RuntimeError(Finding("UNIT_SYSTEMCTL_FAILED", problem, values={"log": lines}))
+    raise RuntimeError(
+        Finding("UNIT_SYSTEMCTL_FAILED", problem, _advise(units[0]) if units else "", values={"log": lines})
+    )
 
 
 def _read_journal_of_last_start(unit: str) -> list[str]:
@@ -278,9 +280,14 @@ def _read_journal_of_last_start(unit: str) -> list[str]:
 def _explain_failed_start(unit: str, log: list[str], journal: list[str]) -> Finding:
     lines = [*dict.fromkeys([*log, *journal])]  # pg_ctlcluster copies the log to the journal.
     output = [line for line in lines if not _EXIT_LINE.match(line)] or lines
-    cause = logs.find_cause(log) or logs.find_cause(output) or output[-1]
-    remedy = f"For a diagnosis, run cistern.core.doctor, or `journalctl -u {unit}` on the host"
-    return Finding("UNIT_SYSTEMCTL_FAILED", cause, remedy, values={"log": lines})
+    # A killed process could not log the cause.
+    killed = "".join([line for line in lines if _EXIT_LINE.match(line) and "code=exited" not in line][:1])
+    cause = killed or logs.find_cause(log) or logs.find_cause(output) or logs.strip_time(output[-1])
+    return Finding("UNIT_SYSTEMCTL_FAILED", cause.removeprefix(f"{unit}: "), _advise(unit), values={"log": lines})
+
+
+def _advise(unit: str) -> str:
+    return f"For a diagnosis, run cistern.core.doctor, or `journalctl -u {unit}` on the host"
 
 
 def explain_failed_rollback(code: str, first: Exception, second: Exception) -> Finding:

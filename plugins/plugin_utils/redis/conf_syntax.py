@@ -54,7 +54,8 @@ def parse_size(size: object) -> int:
     """Convert a size to bytes as Redis does: 1k is 1000 and 1kb is 1024. Raises ValueError if it is invalid."""
     found = re.fullmatch(r"([0-9]{1,20})([a-z]{0,2})", str(size).lower(), re.ASCII)
     if isinstance(size, bool) or not found or found[2] not in UNITS:
-        raise ValueError(Finding("VAR_INVALID_SIZE", f"must be a size such as 256mb, not {size!r}"))
+        remedy = "For a share of the memory, see docs/redis/configure.md" if str(size).endswith("%") else ""
+        raise ValueError(Finding("VAR_INVALID_SIZE", f"must be a size such as 256mb, not {size!r}", remedy))
     return int(found[1]) * UNITS[found[2]]
 
 

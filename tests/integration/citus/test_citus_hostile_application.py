@@ -217,7 +217,7 @@ def test_extension_is_refused_while_its_script_could_call_the_application(node):
     with pytest.raises(psycopg2.Error, match=r"CITUS_EXTENSION_UNSAFE.*pg_total_relation_size"):
         create_extension(node, EXTENSION)
     create_extension(node, "pg_trgm")
-    node.sql(hostile.MOVE_OUT_OF_PUBLIC, user=APPLICATION)
+    node.sql(hostile.MOVE.format(source="public", target="aside"), user=APPLICATION)
     create_extension(node, EXTENSION)
     assert node.value(f"SELECT count(*) FROM pg_extension WHERE extname IN ('pg_trgm', '{EXTENSION}')") == 2
     assert hostile.find_fired(node.log.read_text(errors="replace")) == []

@@ -56,6 +56,7 @@ def test_all_missing_internals_are_reported_in_one_error(monkeypatch):
     monkeypatch.delattr(ActionBase, "_execute_module")
     action, hostvars = mock.Mock(), mock.Mock()
     del action._connection._shell, hostvars._variable_manager._inventory
+    hostvars._variable_manager.get_vars = lambda play, host, task, _hosts: {}
     with pytest.raises(AnsibleError, match="ANSIBLE_INTERNALS_CHANGED") as error:
         compat.require_supported_ansible(action=action, hostvars=hostvars)
-    assert all(name in str(error.value) for name in ("_execute_module", "_shell", "_inventory"))
+    assert all(name in str(error.value) for name in ("_execute_module", "_shell", "_inventory", "_hosts_all"))

@@ -52,8 +52,10 @@ def fail_start(monkeypatch, tmp_path):
         (REDIS, [], "Warning: Could not create server TCP"),
         (POSTGRESQL, ["pg_ctl: could not start server"], "FATAL:  could not map"),
         ("", ["the volume is not mounted"], "the volume is not mounted"),
-        ("", ["a.service: Failed to locate executable /bin/a: No such file"], "a.service: Failed to locate"),
-        ("", [], EXIT),
+        ("", ["a.service: Failed to locate executable /bin/a: No such file"], "Failed to locate"),
+        ("", [], "Main process exited, code=exited"),
+        (REDIS, ["a.service: Main process exited, code=killed, status=9/KILL"], "Main process exited, code=killed"),
+        ("704:M 04 Jan 2027 20:13:59.360 # Your 'ulimit -n' is too low\n", [], "Your 'ulimit -n'"),
     ],
 )
 def test_error_starts_with_the_cause_and_points_to_the_doctor(fail_start, text, journal, cause):
