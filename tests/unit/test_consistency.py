@@ -377,7 +377,7 @@ def tags_below(data, directory):
                 # Files included by a variable name only repeat the observation and have no tags.
                 yield from [] if "{{" in name else tags_below(load(directory / name), (directory / name).parent)
             elif kind == "import_playbook":
-                yield from tags_below(load(directory / given), directory)
+                yield from tags_below(load(directory / given), (directory / given).parent)
 
 
 # Playbooks that others import at their start or end.

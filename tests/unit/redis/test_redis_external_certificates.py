@@ -1,8 +1,12 @@
 """Externally issued certificates for Redis."""
 
+from unittest import mock
+
 import pytest
-from ansible.parsing.vault import VaultLib, VaultSecret, VaultSecretsContext
+from ansible.parsing.dataloader import DataLoader
+from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible_collections.cistern.core.plugins.module_utils.host.certificate import OTHER_CA, ROTATION_REQUESTED
+from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat
 from ansible_collections.cistern.core.plugins.plugin_utils.common import external_certificates
 from ansible_collections.cistern.core.plugins.plugin_utils.common.certificates import Authority
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import certificates, tls_checks
@@ -53,7 +57,9 @@ def test_external_certificate_is_used_only_for_its_host(directory, certificate_e
 )
 def test_vault_encrypted_key_must_match_its_certificate(directory, certificate_errors, monkeypatch, name, code):
     secret = VaultSecret(b"secret")
-    monkeypatch.setattr(VaultSecretsContext, "_current", VaultSecretsContext([("default", secret)]))
+    loader = DataLoader()
+    loader.set_vault_secrets([("default", secret)])
+    monkeypatch.setattr(ansible_compat, "_get_running_task", lambda: mock.Mock(get_loader=lambda: loader))
     issue_certificate(directory, "ca")
     create_authority(directory, "other")
     for source, expected in ((name, []), ("other.key", [Message(code)])):

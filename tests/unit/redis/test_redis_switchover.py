@@ -157,7 +157,7 @@ def test_rejects_invalid_switchover_request_before_contacting_hosts(name, to, er
     deployment = {**usual()[0]["deployment"], "initial_primary": "redis1"}
     deployments = {"cache": deployment, "single": {**deployment, "name": "single", "mode": "standalone"}}
     task = mock.Mock(args={"deployments": deployments, "deployment": name, "to": to}, async_val=0, check_mode=False)
-    action = ActionModule(task, mock.Mock(), None, None, None)
+    action = ActionModule(task, mock.Mock(), None, mock.Mock(), mock.Mock())
     with mock.patch.object(action, "_execute_module", return_value={}) as module:
         result = action.run()
     assert extract_messages(result.get("msg")) == parse_expected_messages(errors)
