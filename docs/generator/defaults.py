@@ -51,7 +51,7 @@ def format_entry(name: str, option: dict, expression: str = "", noqa: str = "") 
 
 def summarize(option: dict) -> str:
     """Return the first sentence of an option's description, the meaning of an empty value or 0, and the choices."""
-    first, *others = re.split(r"(?<=\.)\s+", convert_markup(option["description"]))
+    first, *others = re.split(r"(?<=\.)(?<!e\.g\.)\s+", convert_markup(option["description"]))
     parts = [first, *filter(SPECIAL_VALUE.match, others)]
     if "choices" in option:
         parts.append(f"One of: {', '.join(option['choices'])}.")
