@@ -125,13 +125,16 @@ def _query_properties_after_daemon_reload(units: Sequence[str]) -> dict[str, dic
     """Return {unit: {property: text}} from `systemctl show`, after waiting briefly for NeedDaemonReload to clear.
 
     Enabling any unit sets that flag on all units until the next daemon-reload (unit_file_state_outdated in systemd's
-    src/core/unit.c). A parallel task on this machine may be between those two steps.
+    src/core/unit.c). A parallel task on this machine may be between those two steps. A masked unit with drop-ins has
+    the flag even after a daemon-reload (seen with systemd 252).
     """
     return wait.until(
         lambda: _query_properties(units),
         DAEMON_RELOAD_SECONDS,
         0.2,
-        lambda found: all(each.get("NeedDaemonReload") != "yes" for each in found.values()),
+        lambda found: all(
+            each.get("NeedDaemonReload") != "yes" or each.get("LoadState") == "masked" for each in found.values()
+        ),
     )
 
 

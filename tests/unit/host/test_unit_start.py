@@ -84,3 +84,11 @@ def test_failed_rollback_repeats_neither_the_cause_nor_the_log(fail_start):
 def test_failed_rollback_names_a_second_cause(fail_start):
     finding = systemd.explain_failed_rollback("A", fail_start(REDIS), RuntimeError(Finding("B", "no space")))
     assert "no space" in finding.text
+
+
+@pytest.mark.parametrize(("load", "queries"), [("loaded", 2), ("masked", 1)])
+def test_waits_for_a_daemon_reload_unless_the_unit_is_masked(monkeypatch, load, queries):
+    replies = [f"LoadState={load}\nNeedDaemonReload={flag}" for flag in ("yes", "no")]
+    monkeypatch.setattr(systemd, "_call_systemctl", lambda *_: subprocess.CompletedProcess([], 0, replies.pop(0)))
+    systemd.read_unit_states(["a.service"])
+    assert 2 - len(replies) == queries
