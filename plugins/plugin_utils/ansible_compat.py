@@ -117,7 +117,7 @@ def _find_missing_internals(objects: Mapping[str, object]) -> Iterator[str]:
             for path in paths if "." in owner or objects.get(owner) is not None else ():
                 try:
                     root = importlib.import_module(owner) if "." in owner else objects[owner]
-                    names, _, keyword = path.partition(":")
+                    names, _sep, keyword = path.partition(":")
                     found: Any = functools.reduce(getattr, names.split("."), root)
                     if keyword:
                         inspect.signature(found).bind_partial(**{keyword: None})

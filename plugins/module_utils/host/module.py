@@ -135,9 +135,10 @@ def run_main(main: Callable[[], object]) -> None:
         main()
     except Exception as error:
         if AnsibleModule.current is None:
-            # Ansible would report only the exception's text, which can be empty.
+            # Ansible would report only the exception's text, which can be empty. ansible-test catches it by its type.
             frame = traceback.extract_tb(error.__traceback__)[-1]
-            raise RuntimeError(f"{error!r} in {os.path.basename(frame.filename)}:{frame.lineno}") from error
+            error.args = (f"{error!r} in {os.path.basename(frame.filename)}:{frame.lineno}",)
+            raise
         unexpected = Finding(
             "HOST_UNEXPECTED_ERROR",
             f"{type(error).__name__}: {error}",

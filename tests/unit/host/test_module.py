@@ -129,6 +129,15 @@ def test_unexpected_exception_hides_the_secret(run, monkeypatch):
     assert "Traceback" in result["exception"] and not has_secret(result)
 
 
+def test_exception_before_the_arguments_are_read_keeps_its_type_and_gains_a_text(monkeypatch):
+    def main():
+        raise LookupError
+
+    monkeypatch.setattr(base.AnsibleModule, "current", None)
+    with pytest.raises(LookupError, match=r"LookupError.*test_module\.py"):
+        base.run_main(main)
+
+
 # deployment_lock receives no secret, and uses none of Ansible's code.
 @pytest.mark.parametrize(
     "path", [path for path in MODULES if path.stem != "deployment_lock"], ids=lambda path: path.stem
