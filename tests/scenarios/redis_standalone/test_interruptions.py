@@ -6,7 +6,9 @@ from waiting import wait_for
 
 HOST = "ubuntu-facts"
 LIMIT = ["--limit", HOST]
-HOLD_DPKG_LOCK = 'import fcntl, time; f = open("/var/lib/dpkg/lock-frontend", "w"); fcntl.lockf(f, 2); time.sleep(600)'
+APT_HOOK = "/etc/apt/apt.conf.d/99wait"
+# The installation waits until the test removes /run/installing.
+WAITING_INSTALL = 'DPkg::Pre-Invoke {"touch /run/installing; while test -e /run/installing; do sleep 0.2; done";};'
 # The start waits until the test removes /run/starting, and then fails.
 FAILING_START = """[Service]
 ExecStartPre=+/bin/sh -c 'grep -q "^databases.*23" /etc/redis/redis.conf || exit 0; \
@@ -26,16 +28,16 @@ def wait_until_modules_exit(instance):
 def test_interrupted_installation_leaves_no_policy_and_no_open_server(instance, playbook):
     instance.host.run(f"systemctl disable --now {instance.unit} && apt-get purge -qy redis-server redis-tools")
     instance.run("rm -rf /etc/redis /var/lib/redis /etc/systemd/system/redis*; systemctl daemon-reload")
-    instance.run(f"systemd-run --unit dpkg-lock python3 -c '{HOLD_DPKG_LOCK}'")
+    instance.host.check_output("echo %s > %s", WAITING_INSTALL, APT_HOOK)
     try:
         playbook.kill_when(
-            lambda: instance.host.run("pgrep --full '[a]pt-get .*install'").succeeded,
+            lambda: instance.host.file("/run/installing").exists,
             options=LIMIT,
             kill=faults.press_ctrl_c,
         )
         assert not instance.host.file("/usr/sbin/policy-rc.d").exists
     finally:
-        instance.run("systemctl stop dpkg-lock")
+        instance.run(f"rm -f {APT_HOOK} /run/installing")
     wait_until_modules_exit(instance)
     assert instance.host.package("redis-server").is_installed
     assert instance.host.run("pgrep -x redis-server").failed
