@@ -115,6 +115,24 @@ def test_failed_restart_of_one_instance_leaves_the_others_with_a_config_that_can
     assert others[-1].get_config("hz") == "20"
 
 
+def test_rollback_keeps_the_start_guard_and_restart_delay_of_a_server_converted_to_sentinel(network):
+    deployment = Deployment(network).converge()
+    [primary] = deployment.instances
+    deployment.variables["redis_config"] = {"hz": 20}
+    primary.configure()
+    deployment.variables["redis_mode"] = "sentinel"
+    deployment.add_instance()
+    deployment.add_instance()
+    deployment.configure()
+    drop_ins = read_drop_ins(primary)
+    assert "cistern-start-guard.conf" in [path.name for path in drop_ins]
+
+    deployment.variables["redis_config"] = UNSTARTABLE
+    primary.configure()
+    assert primary.configure("revert")["changed"]
+    assert read_drop_ins(primary) == drop_ins
+
+
 def test_replica_config_can_be_rolled_back_while_its_primary_is_down(deployment):
     primary, replica, _other = deployment.instances
     primary.service.stop()

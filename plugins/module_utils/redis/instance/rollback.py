@@ -30,6 +30,8 @@ MULTIPLE_ARGUMENTS = (
 )
 # The guard has approved the start of a stopped server with the new values of these directives only.
 GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmemory-policy")
+# These protect the data in the deployment's current mode, which may be newer than the server's process.
+PROTECTIVE_DROP_INS = ("cistern-restart.conf", "cistern-start-guard.conf")
 
 # {path: the content and permissions to put back, or None if the file did not exist}
 Files = dict[str, "FileState | None"]
@@ -88,7 +90,8 @@ def _is_directive_in_effect(client: Client, name: str, arguments: list[str]) -> 
 
 
 def _get_drop_ins(spec: InstanceSpec, state: InstanceState) -> Files:
-    return {file.path: state.files[file.path] for file in spec.files if file.needs_restart or file.needs_daemon_reload}
+    paths = [file.path for file in spec.files if file.needs_restart or file.needs_daemon_reload]
+    return {path: state.files[path] for path in paths if os.path.basename(path) not in PROTECTIVE_DROP_INS}
 
 
 def build_rollback_files_for_restart(spec: InstanceSpec, state: InstanceState, client: Client) -> Files:
