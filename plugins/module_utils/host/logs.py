@@ -13,6 +13,7 @@ from .findings import Finding
 
 SECONDS = 5
 LINES = 8
+LINE_LENGTH = 300
 # Patroni logs these in every cycle (patroni/ha.py). The pattern is for Python and for `grep -E`.
 IDLE_LINE = "INFO: (no action|Lock owner)"
 # The number of a journal's last lines in which to look for other lines.
@@ -20,8 +21,11 @@ JOURNAL_LINES = 5000
 # The process and the time, with which Redis and PostgreSQL begin a line.
 _PREFIX = re.compile(r"^(\d+:[A-Z] \d+ \w+ \d+ [\d:.]+ [-.*#]|\d+-\d+-\d+ [\d:.]+ \S+ \[\d+\]) ")
 _ERROR = re.compile(
-    r"(?i)^\[\w+\] |\b(error|fatal|panic|fail\w*|can ?not|can't|could not|unable|denied|invalid|bad|wrong|short read)\b"
+    r"(?i)^\[\w+\] |^>>> "
+    r"|\b(error|fatal|panic|fail\w*|can ?not|can't|could not|unable|denied|invalid|bad|wrong|short read)\b"
 )
+# Warnings, and the lines with which PostgreSQL follows an error.
+_NO_CAUSE = re.compile("WARNING|HINT:|DETAIL:|pg_ctl: could not start|aborting startup due|system is starting up")
 
 
 def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -> str:
@@ -67,7 +71,7 @@ def read_file_tail(path: str, size: int = 4096, user: str | None = None) -> str:
 def extract_last_lines(text: str) -> list[str]:
     """Return the last non-blank lines, truncated and with secrets masked."""
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    return [secrets.mask_log_line(line)[:300] for line in lines[-LINES:]]
+    return [secrets.mask_log_line(line)[:LINE_LENGTH] for line in lines[-LINES:]]
 
 
 def strip_time(line: str) -> str:
@@ -79,7 +83,9 @@ def find_cause(lines: Sequence[str]) -> str:
 
     It is the first of the last consecutive errors. The program has survived earlier ones, and warnings.
     """
-    texts = [strip_time(line) for line in lines if not re.search("WARNING|HINT:|DETAIL:", line)]
+    output = "\n".join(strip_time(line) for line in lines if not _NO_CAUSE.search(line))
+    # Redis quotes a rejected directive, and gives the reason on the next line (loadServerConfigFromString).
+    texts = re.sub(r"(?m)^(>>> .*)\n", r"\1: ", output).splitlines()
     groups = itertools.groupby(texts, lambda text: bool(_ERROR.search(text)))
     return ["", *(next(group) for is_error, group in groups if is_error)][-1]
 

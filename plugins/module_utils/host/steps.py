@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -21,7 +22,9 @@ def apply_steps(
         try:
             step.apply(target)
         except failures as error:
-            cause = Finding.from_error("HOST_STEP_FAILED", error).about(step.describe())
+            # The reasons for a restart would read like the cause of its failure.
+            action = re.sub(r"^(restart \S+): .*", r"\1", step.describe())
+            cause = Finding.from_error("HOST_STEP_FAILED", error).about(action)
             raise RuntimeError(dataclasses.replace(cause, subject=f"Failed to {cause.subject}")) from error
 
 

@@ -277,7 +277,7 @@ def run_systemctl(
 def _read_journal_of_last_start(unit: str) -> list[str]:
     lines = [secrets.mask_log_line(line) for line in read_journal_tail(unit).splitlines() if line.strip()]
     first = max((index for index, line in enumerate(lines) if line.startswith("Starting ")), default=0)
-    return [line for line in lines[first:] if not _ROUTINE_LINE.match(line)]
+    return [line[: logs.LINE_LENGTH] for line in lines[first:] if not _ROUTINE_LINE.match(line)]
 
 
 def _explain_failed_start(unit: str, log: list[str], journal: list[str]) -> Finding:

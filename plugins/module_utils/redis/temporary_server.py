@@ -13,7 +13,7 @@ import re
 import typing
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from ..host import fs, sandbox, wait
+from ..host import fs, logs, sandbox, wait
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
 from ..host.formatting import format_size
@@ -409,4 +409,4 @@ def _parse_error(output: str, text: str) -> ConfigRejected:
     lines = [line for line in output.splitlines() if line.strip() and not re.match(r"\d+:\S+ \d+ \w+ \d{4} ", line)]
     # Every start logs the warnings about the kernel's settings.
     log = [line for line in output.splitlines() if "WARNING" not in line]
-    return ConfigRejected(" ".join(line.strip() for line in (lines or log[-3:])))
+    return ConfigRejected(" ".join(map(str.strip, lines)) or logs.find_cause(log) or " ".join(log[-3:]))

@@ -1,9 +1,10 @@
 """The error for a server that fails to start begins with the cause, and the module returns the log once."""
 
 import subprocess
+from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import logs, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import logs, steps, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 
 # From Debian 12's systemd, Redis and PostgreSQL.
@@ -22,6 +23,18 @@ POSTGRESQL = """\
 2027-01-04 20:13:59.360 UTC [81] FATAL:  could not map anonymous shared memory: Cannot allocate memory
 2027-01-04 20:13:59.360 UTC [81] LOG:  database system is shut down
 """
+PG_CTL = "pg_ctl: could not start server\nExamine the log output.\n"
+RECOVERY = """\
+2027-01-04 20:13:59.360 UTC [82] PANIC:  could not locate a valid checkpoint record
+2027-01-04 20:13:59.360 UTC [81] LOG:  startup process (PID 82) was terminated by signal 6: Aborted
+2027-01-04 20:13:59.360 UTC [83] FATAL:  the database system is starting up
+2027-01-04 20:13:59.360 UTC [81] LOG:  aborting startup due to startup process failure
+"""
+DIRECTIVE = [
+    "*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***",
+    "Reading the configuration file, at line 26",
+    ">>> 'a b'",
+]
 
 
 @pytest.fixture
@@ -51,6 +64,10 @@ def fail_start(monkeypatch, tmp_path):
     [
         (REDIS, [], "Warning: Could not create server TCP"),
         (POSTGRESQL, ["pg_ctl: could not start server"], "FATAL:  could not map"),
+        (POSTGRESQL + PG_CTL, [], "FATAL:  could not map"),
+        (RECOVERY + PG_CTL, [], "PANIC:  could not locate"),
+        ("", [*DIRECTIVE, "Permission denied"], ">>> 'a b': Permission denied"),
+        ("", [*DIRECTIVE, "argument must be 'yes' or 'no'"], ">>> 'a b': argument must"),
         ("", ["the volume is not mounted"], "the volume is not mounted"),
         ("", ["a.service: Failed to locate executable /bin/a: No such file"], "Failed to locate"),
         ("", [], "Main process exited, code=exited"),
@@ -65,6 +82,18 @@ def test_error_starts_with_the_cause_and_points_to_the_doctor(fail_start, text, 
 
 def test_log_has_only_the_lines_of_this_start(fail_start):
     assert logs.find_excerpt(fail_start(POSTGRESQL, POSTGRESQL.splitlines())) == [*POSTGRESQL.splitlines(), EXIT]
+
+
+def test_long_line_appears_once(fail_start):
+    line = "FATAL:" + " long" * 100
+    assert len(logs.find_excerpt(fail_start(f"{line}\n", [line]))) == len([line, EXIT])
+
+
+def test_reasons_for_a_restart_do_not_precede_the_cause(fail_start):
+    restart = mock.Mock(describe=lambda: "restart 15/citus: huge_pages: try -> on")
+    restart.apply.side_effect = fail_start(POSTGRESQL)
+    with pytest.raises(RuntimeError, match="15/citus: FATAL"):
+        steps.apply_steps([restart], None)
 
 
 def test_secrets_are_masked(fail_start):

@@ -154,8 +154,9 @@ def _try_to_connect(server: Server) -> Exception | None:
 
 
 def _make_rollback_error(error: Exception) -> RuntimeError:
-    problem = f"{client.format_error(error)}. The new configuration failed, and the server runs the previous one"
-    return RuntimeError(Finding("CITUS_CONFIG_ROLLED_BACK", problem))
+    cause = client.describe_error(error)
+    problem = f"{cause.problem.removesuffix('.')}. The new configuration failed, and the server runs the previous one"
+    return RuntimeError(Finding("CITUS_CONFIG_ROLLED_BACK", problem, cause.remedy, subject=cause.subject))
 
 
 @dataclass(frozen=True)
