@@ -2,7 +2,7 @@
 # The tasks of cistern.core.redis_rebalance. One member moves the slots and reports progress every ten seconds.
 
 - name: Validate the inventory
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars: {__cistern_operation: redis_rebalance}
   tags: [always]
 

@@ -2,7 +2,7 @@
 # The tasks of cistern.core.redis_remove: removes an instance or a deployment, and updates the remaining members.
 
 - name: Validate the inventory as it will be after the removal
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars: {__cistern_operation: redis_remove}
   tags: [always]
 

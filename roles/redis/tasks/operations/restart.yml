@@ -2,7 +2,7 @@
 # The tasks of cistern.core.redis_restart: restarts every instance of the deployment in cistern_target.
 
 - name: Validate the variables
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars: {__cistern_operation: redis_restart}
   tags: [always]
 

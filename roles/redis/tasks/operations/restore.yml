@@ -2,7 +2,7 @@
 # The tasks of cistern.core.redis_restore. The module runs on every instance of the deployment, and the primary restores the backup.
 
 - name: Validate the inventory
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars:
     __cistern_operation: redis_restore
   tags: [always]

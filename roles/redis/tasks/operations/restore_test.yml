@@ -2,7 +2,7 @@
 # The tasks of cistern.core.redis_restore_test: restores a backup into a scratch deployment.
 
 - name: Validate the inventory
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars: {__cistern_operation: redis_restore_test}
   tags: [always]
 

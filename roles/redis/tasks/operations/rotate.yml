@@ -2,7 +2,7 @@
 # The first part of cistern.core.redis_rotate: each server accepts both passwords and uses the new one.
 
 - name: Validate the variables
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars: {__cistern_operation: redis_rotate}
   tags: [always]
 

@@ -2,7 +2,7 @@
 # The tasks of cistern.core.redis_switchover. One host performs the switchover. An invalid request fails before any change.
 
 - name: Validate the variables
-  ansible.builtin.import_tasks: ../validate.yml
+  ansible.builtin.import_tasks: preflight.yml
   vars: {__cistern_operation: redis_switchover}
 
 - name: Skip unreachable hosts
