@@ -24,8 +24,10 @@ _ERROR = re.compile(
     r"(?i)^\[\w+\] |^>>> "
     r"|\b(error|fatal|panic|fail\w*|can ?not|can't|could not|unable|denied|invalid|bad|wrong|short read)\b"
 )
-# Warnings, and the lines with which PostgreSQL follows an error.
-_NO_CAUSE = re.compile("WARNING|HINT:|DETAIL:|pg_ctl: could not start|aborting startup due|system is starting up")
+# Warnings, Redis's heading of an error, and the lines with which PostgreSQL follows one.
+_NO_CAUSE = re.compile(
+    "WARNING|FATAL CONFIG FILE|HINT:|DETAIL:|pg_ctl: could not start|due to startup process|system is starting up"
+)
 
 
 def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -> str:
@@ -85,7 +87,9 @@ def find_cause(lines: Sequence[str]) -> str:
     """
     output = "\n".join(strip_time(line) for line in lines if not _NO_CAUSE.search(line))
     # Redis quotes a rejected directive, and gives the reason on the next line (loadServerConfigFromString).
-    texts = re.sub(r"(?m)^(>>> .*)\n", r"\1: ", output).splitlines()
+    output = re.sub(r"(?m)^(>>> .*)\n", r"\1: ", output)
+    # A message with a code is the start guard's. It stands alone, because the start may have continued after it.
+    texts = re.sub(r"(?m)^\[\w+\] .*\n", r"\g<0>\n", output).splitlines()
     groups = itertools.groupby(texts, lambda text: bool(_ERROR.search(text)))
     return ["", *(next(group) for is_error, group in groups if is_error)][-1]
 
