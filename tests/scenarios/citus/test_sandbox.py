@@ -42,7 +42,7 @@ def test_postgresql_programs_write_only_the_allowed_directories(node):
 
 
 def test_sandbox_allows_jit_parallel_queries_and_wal_archiving(node):
-    settings = "SET jit_above_cost = 0; SET force_parallel_mode = on"
+    settings = "SET jit = on; SET jit_above_cost = 0; SET force_parallel_mode = on"
     plan = node.execute(f"{settings}; EXPLAIN ANALYZE SELECT sum(oid::int + 1) FROM pg_class", "postgres")
     assert "JIT:" in plan and "Workers Launched: 1" in plan
     node.execute("SELECT pg_create_restore_point('sandbox')", "postgres")
