@@ -120,6 +120,7 @@ def read_cluster_state(session: Session, others: Iterable[str] = ()) -> ClusterS
         job=find_rebalance_job(session),
         shards=count_shards(session, topology.nodes),
         tables_without_replica_identity=find_tables_without_replica_identity(session),
+        has_transaction_timeout=has_transaction_timeout(session),
         untrusted_code=_find_untrusted_code(session, topology),
         local_hostname=local_hostname,
         local_probe=probe_nodes(session, [own_endpoint])[own_endpoint],
@@ -306,6 +307,21 @@ def add_shard_sizes(session: Session, state: ClusterState) -> ClusterState:
     )
     shards = {endpoint: Shards(each.count, sizes.get(endpoint, 0)) for endpoint, each in state.shards.items()}
     return dataclasses.replace(state, shards=shards)
+
+
+def has_transaction_timeout(session: Session) -> bool:
+    """Whether the database or the server sets transaction_timeout, which exists from PostgreSQL 17.
+
+    It would end the workers of logical replication again and again. Citus runs them as a new role for each move
+    (CreateSubscriptions in multi_logical_replication.c), so the superuser's fixed settings do not apply.
+    """
+    return session.fetch_value(
+        bool,
+        "SELECT coalesce((SELECT each FROM pg_db_role_setting, unnest(setconfig) each WHERE setrole = 0"
+        " AND setdatabase IN (0, (SELECT oid FROM pg_database WHERE datname = current_database()))"
+        " AND each ~ '^transaction_timeout=' ORDER BY setdatabase DESC LIMIT 1),"
+        " (SELECT setting FROM pg_file_settings WHERE name ~* '^transaction_timeout$' AND applied), '') ~ '[1-9]'",
+    )
 
 
 def find_tables_without_replica_identity(session: Session) -> list[str]:

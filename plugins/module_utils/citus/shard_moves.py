@@ -67,6 +67,13 @@ def find_blockers(state: ClusterState, mode: TransferMode, hosts: Mapping[str, s
                 f"{hosts.get(endpoint, endpoint)} has wal_level {probe.wal_level}; set it to logical and restart. "
                 "If you call the module directly, you can instead set shard_transfer_mode to `block_writes`",
             )
+    if state.has_transaction_timeout:
+        yield Finding(
+            "CITUS_TRANSACTION_TIMEOUT_SET",
+            "transaction_timeout is set for all roles, so a shard move could block writes without ever finishing",
+            "Set it only for the application's roles. Remove it from citus_config, or run "
+            "ALTER DATABASE ... RESET transaction_timeout",
+        )
     tables = state.tables_without_replica_identity
     if tables and mode == "auto":
         have, each = ("have", "each table") if len(tables) > 1 else ("has", "the table")
@@ -98,7 +105,8 @@ def replicate_reference_tables(session: Session) -> None:
         "SELECT EXISTS (SELECT FROM pg_dist_partition JOIN pg_class c ON c.oid = logicalrelid"
         f" WHERE repmodel = 't' AND NOT {cluster.HAS_REPLICA_IDENTITY})",
     )
-    session.execute("SELECT pg_catalog.replicate_reference_tables(%s)", ["block_writes" if lacks_identity else "auto"])
+    mode = "block_writes" if lacks_identity or cluster.has_transaction_timeout(session) else "auto"
+    session.execute("SELECT pg_catalog.replicate_reference_tables(%s)", [mode])
 
 
 def start_rebalance(session: Session, mode: TransferMode, strategy: str = "", drain_only: bool = False) -> None:

@@ -134,6 +134,8 @@ class ClusterState(Topology):
     job: RebalanceJob | None = None
     shards: dict[str, Shards] = field(default_factory=dict)
     tables_without_replica_identity: list[str] = field(default_factory=list)
+    # Whether transaction_timeout applies to a role that does not set it.
+    has_transaction_timeout: bool = False
     # "<table or domain> calls <function>" for the application's code that copying a shard would run as the superuser.
     untrusted_code: list[str] = field(default_factory=list)
     # citus.local_hostname, at which background workers connect to their own server, and the result of trying that.

@@ -262,6 +262,8 @@ def test_password_rotation_reaches_all_members_after_a_failover(playbook, invent
 @pytest.mark.real_citus
 def test_worker_group_can_be_added_and_removed_under_load(playbook, cluster, joined):
     spares = [node.name for node in joined.groups[SPARE_WORKERS]]
+    coordinator = cluster.wait_until_redundant()[COORDINATORS]
+    coordinator.execute("ALTER DATABASE chat RESET transaction_timeout")  # The hostile application has set it.
     with cluster.create_load() as load:
         playbook.run(options=JOINED)
         assert count_shards(joined.wait_until_redundant()[COORDINATORS], SPARE_WORKERS) > 0
@@ -270,6 +272,10 @@ def test_worker_group_can_be_added_and_removed_under_load(playbook, cluster, joi
         unreachable = faults.make_unreachable_vars(str(cluster.find_roles(WORKERS)[1]))
         refused = playbook.run(removal | unreachable, JOINED, fails=True, name="citus_remove")
         assert Message("HOST_UNREACHABLE") in refused.messages and not refused.changed, refused.output
+        coordinator.execute("ALTER DATABASE chat SET transaction_timeout = '1h'")
+        refused = playbook.run(removal, JOINED, fails=True, name="citus_remove")
+        assert Message("CITUS_TRANSACTION_TIMEOUT_SET") in refused.messages, refused.output
+        coordinator.execute("ALTER DATABASE chat RESET transaction_timeout")
         playbook.run(removal, JOINED, name="citus_remove")
         # The coordinator's Patroni adds every group that has a leader in etcd to pg_dist_node.
         assert set(cluster.list_patroni_members()) == set(cluster.nodes)

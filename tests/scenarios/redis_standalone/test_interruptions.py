@@ -31,9 +31,7 @@ def test_interrupted_installation_leaves_no_policy_and_no_open_server(instance, 
     instance.host.check_output("echo %s > %s", WAITING_INSTALL, APT_HOOK)
     try:
         playbook.kill_when(
-            lambda: instance.host.file("/run/installing").exists,
-            options=LIMIT,
-            kill=faults.press_ctrl_c,
+            lambda: instance.host.file("/run/installing").exists, options=LIMIT, kill=faults.press_ctrl_c
         )
         assert not instance.host.file("/usr/sbin/policy-rc.d").exists
     finally:

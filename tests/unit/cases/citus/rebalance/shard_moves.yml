@@ -33,6 +33,11 @@ refuses_table_without_replica_identity:
   refused:
     - [CITUS_REPLICA_IDENTITY_MISSING, logs, shard_transfer_mode, block_writes, ALTER TABLE logs REPLICA IDENTITY FULL]
 
+refuses_a_transaction_timeout_for_all_roles:
+  have: {moves: [{tables: [users], bytes: 0, source: w1, target: w3}], has_transaction_timeout: true}
+  refused:
+    - [CITUS_TRANSACTION_TIMEOUT_SET, RESET transaction_timeout]
+
 refuses_to_run_on_worker:
   have: {local: {group: 2}}
   refused:
