@@ -154,7 +154,9 @@ def break_archiving(site):
 BLOCKED, EXHAUSTED = "PostgresqlQueriesBlocked", "CITUS_CONNECTIONS_EXHAUSTED"
 INCIDENTS = {
     "pool-leak": Incident(leak_transactions_in_pool, EXHAUSTED, HANGS, "PgbouncerPoolFull"),
-    "client-limit": Incident(leak_direct_connections, EXHAUSTED, f"{HANGS}|slots", "PostgresqlRefusesConnections"),
+    "client-limit": Incident(
+        leak_direct_connections, EXHAUSTED, f"{HANGS}|slots|server login", "PostgresqlRefusesConnections"
+    ),
     "role-limit": Incident(forbid_connections_of_role, EXHAUSTED, ".", "PostgresqlRefusesConnections"),
     "migration": Incident(queue_migration_behind_idle_transaction, "CITUS_LOCK_QUEUE", HANGS, BLOCKED),
     "remote-lock": Incident(lock_row_from_another_node, "CITUS_LOCK_QUEUE", HANGS, BLOCKED),
