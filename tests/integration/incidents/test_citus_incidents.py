@@ -229,6 +229,7 @@ def test_doctor_reports_a_lock_although_its_client_is_between_two_attempts(site,
 
 def test_doctor_reports_an_exhausted_integer_column(site):
     with contextlib.closing(site.coordinator.connect(DATABASE)) as connection, connection.cursor() as cursor:
+        cursor.execute("SET search_path = public")
         cursor.execute("CREATE TABLE tickets (id int); CREATE SEQUENCE ids OWNED BY tickets.id")
         cursor.execute("SELECT setval('ids', 2147483647)")
         found = site.diagnose()
