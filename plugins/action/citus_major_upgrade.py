@@ -38,5 +38,7 @@ class ActionModule(ReportingAction):
         if result.get("failed"):
             problem = Finding("CITUS_UPGRADE_NODE_FAILED", str(result.get("msg")))
             result = records.dump(UpgradeResult(changed=True, problems=[problem]))
-        own = [records.load(Finding, each).about(task_vars["inventory_hostname"]) for each in result["problems"]]
+        # A rollback is incomplete if it adds a problem, even one that repeats its cause.
+        subject = task_vars["inventory_hostname"] + (" (rollback)" if args["phase"].startswith("roll_back") else "")
+        own = [records.load(Finding, each).about(subject) for each in result["problems"]]
         return {**result, "problems": [*earlier, *records.dump(own)]}
