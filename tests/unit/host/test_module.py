@@ -129,7 +129,7 @@ def test_unexpected_exception_hides_the_secret(run, monkeypatch):
     assert "Traceback" in result["exception"] and not has_secret(result)
 
 
-def test_exception_before_the_arguments_are_read_keeps_its_type_and_gains_a_text(monkeypatch):
+def test_exception_before_the_arguments_are_read_keeps_its_type_and_names_its_origin(monkeypatch):
     def main():
         raise LookupError
 
