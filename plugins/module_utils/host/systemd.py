@@ -277,11 +277,12 @@ def run_systemctl(
 def _read_journal_of_last_start(unit: str) -> list[str]:
     lines = [secrets.mask_log_line(line) for line in read_journal_tail(unit).splitlines() if line.strip()]
     first = max((index for index, line in enumerate(lines) if line.startswith("Starting ")), default=0)
-    return [line[: logs.LINE_LENGTH] for line in lines[first:] if not _ROUTINE_LINE.match(line)]
+    return [line for line in lines[first:] if not _ROUTINE_LINE.match(line)]
 
 
 def _explain_failed_start(unit: str, log: list[str], journal: list[str]) -> Finding:
-    lines = [*dict.fromkeys([*log, *journal])]  # pg_ctlcluster copies the log to the journal.
+    # pg_ctlcluster copies the log to the journal, whose lines are not truncated.
+    lines = [*{line[: logs.LINE_LENGTH]: line for line in (*log, *journal)}.values()]
     output = [line for line in lines if not _EXIT_LINE.match(line)] or lines
     # A killed process could not log the cause.
     killed = "".join([line for line in lines if _EXIT_LINE.match(line) and "code=exited" not in line][:1])

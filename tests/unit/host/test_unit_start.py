@@ -92,6 +92,11 @@ def test_long_line_appears_once(fail_start):
     assert len(logs.find_excerpt(fail_start(f"{line}\n", [line]))) == len([line, EXIT])
 
 
+def test_long_remedy_of_a_job_is_complete(fail_start):
+    line = "[BACKUP_STANZA_MISMATCH] Run:" + " long" * 100 + " stanza-upgrade"
+    assert line in str(fail_start("", [line]))
+
+
 def test_reasons_for_a_restart_do_not_precede_the_cause(fail_start):
     restart = mock.Mock(describe=lambda: "restart 15/citus: huge_pages: try -> on")
     restart.apply.side_effect = fail_start(POSTGRESQL)
