@@ -220,7 +220,7 @@ def describe_module_crash(result: Variables) -> str:
         return (event.msg or "an exception without a message") if event else ""
     # A traceback ends with its exception. With a terminal, SSH merges both streams.
     output = f"{result['module_stdout']}\n{result.get('module_stderr', '')}"
-    return "".join(re.findall(r"^[\w.]+(?:Error|Exception)\b.*", output, re.MULTILINE)[-1:]).strip()
+    return "".join(re.findall(r'^  File ".*\n(?: .*\n)*(\S.*)', output, re.MULTILINE)[-1:]).strip()
 
 
 def is_task_timeout(message: str) -> bool:
