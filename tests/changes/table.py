@@ -298,10 +298,12 @@ def list_citus_cases() -> list[Case]:
     removed_user = {"name": "audit", "state": "absent"}
     leaving = {key: host | {"citus_node_state": "absent"} for key, host in WORKERS.items()}
     settings = {"shared_buffers": "32MB", "work_mem": "5MB"}
+    # The probe cannot see lock_timeout, because the superuser's sessions disable it.
+    limits = {"lock_timeout": "33s", "temp_file_limit": "3GB"}
     tables = {"messages": {"column": "conversation_id", "shard_count": 4}, "countries": {"type": "reference"}}
     return [
         at("citus_config", settings, shows="setting work_mem 5MB", effect=LIVE),
-        at("citus_group_config", {"lock_timeout": "33s"}, shows="setting lock_timeout 33s", effect=LIVE),
+        at("citus_group_config", limits, shows="setting temp_file_limit 3GB", effect=LIVE),
         at("citus_host_config", {"temp_buffers": "9MB"}, shows="setting temp_buffers 9MB", effect=LIVE),
         at("citus_patroni_config", {"maximum_lag_on_failover": 123456}, shows="maximum_lag_on_failover 123456"),
         at("citus_client_networks", ["NET.21/32", "NET.98/32"], shows="/pg_hba.conf: *NET.98"),
@@ -312,7 +314,7 @@ def list_citus_cases() -> list[Case]:
             Step(LIVE, {"citus_users": REVERT}),
         ]),
         at("citus_extensions", [{"name": "pg_trgm"}], shows="extension pg_trgm"),
-        at("citus_tables", tables, shows="table countries"),
+        at("citus_tables", tables, shows="table public.countries"),
         at("citus_package_hold", False, shows="not held: postgresql-17"),
         switch(CITUS, {"citus_certificate_names": NAMES, "citus_certificate_days": DAYS}, alone=False),
         at("etcd_metrics_port", 2391, shows=":{}: open"),
