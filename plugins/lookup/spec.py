@@ -38,12 +38,13 @@ import importlib  # noqa: E402 - ansible-test requires the documentation first
 from ansible.plugins.lookup import LookupBase  # noqa: E402 - see above
 
 from ..module_utils.host import records  # noqa: E402 - see above
-from ..plugin_utils.ansible_compat import Unchecked, Variables  # noqa: E402 - see above
+from ..plugin_utils.ansible_compat import Unchecked, Variables, require_supported_ansible  # noqa: E402 - see above
 from ..plugin_utils.common import hostvars  # noqa: E402 - see above
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Unchecked = None, **kwargs: object) -> list[object]:
+        require_supported_ansible(plugin=self)
         return [self._derive_spec(term, variables) for term in terms]
 
     def _derive_spec(self, term: str, variables: Variables) -> object:

@@ -32,12 +32,14 @@ VERSION = tuple(int(part) for part in release.__version__.split(".")[:2])
 IS_SUPPORTED = VERSION >= (2, 16)
 HAS_DATA_TAGGING = VERSION >= (2, 19)
 
-# {a module, "action" or "hostvars": attribute paths}. "action" and "hostvars" are the objects of a running task.
+# {a module or an object of a running task: attribute paths}. "plugin" is an action or a lookup.
 # A path can end with ":" and a keyword argument.
 INTERNALS = {
+    "plugin": ("_loader.get_basedir", "_templar.available_variables"),
+    "task": ("get_play", "get_search_path"),
     "action": (
         # What any action plugin uses.
-        *("_display", "_loader.get_basedir", "_loader.get_real_file", "_templar.available_variables", "_find_needle"),
+        *("_display", "_loader.get_real_file", "_find_needle"),
         *("_task.args", "_task.check_mode", "_task.delegate_to", "_task.diff", "_task.no_log", "_task.tags"),
         # Without the environment and the play, installing python3-redis would add a task to every run.
         *("_task.environment", "_task.get_loader", "_task.get_play", "_task.get_search_path"),
@@ -65,12 +67,12 @@ INTERNALS = {
     "ansible.module_utils.basic": ("AnsibleModule._log_invocation",),
 }
 TAGGED_INTERNALS = {
-    "action": ("_templar._engine.template:mode", "_templar.copy_with_new_env", "_loader.get_text_file_contents"),
+    "plugin": ("_templar._engine.template:mode", "_templar.copy_with_new_env", "_loader.get_text_file_contents"),
     "ansible._internal._task": ("TaskContext.current",),
     "ansible._internal._templating._engine": ("TemplateMode.ALWAYS_FINALIZE",),
 }
 UNTAGGED_INTERNALS = {
-    "action": ("_loader._get_file_contents", "_templar._loader"),
+    "plugin": ("_loader._get_file_contents", "_templar._loader"),
     "ansible.executor.process.worker": ("current_worker",),
     "ansible.parsing.yaml.objects": ("AnsibleVaultEncryptedUnicode",),
     "ansible.template": ("AnsibleEnvironment.concat", "AnsibleNativeEnvironment", "_ansible_finalize"),
@@ -128,7 +130,7 @@ def _find_missing_internals(objects: Mapping[str, object]) -> Iterator[str]:
 def require_supported_ansible(**objects: object) -> None:
     """Raise AnsibleLookupError, which Ansible does not reword in a lookup, if the roles cannot run safely.
 
-    `objects` are the "action" and "hostvars" of INTERNALS, if the caller has them.
+    `objects` are those of INTERNALS that the caller has, by name.
     """
     if not IS_SUPPORTED:
         raise AnsibleLookupError(
@@ -321,11 +323,11 @@ class TaskVariableSource:
     """
 
     def __init__(self, templar: Templar, task_vars: Variables) -> None:
-        require_supported_ansible(hostvars=task_vars.get("hostvars"))
+        self._task = _get_running_task()
+        require_supported_ansible(task=self._task, hostvars=task_vars.get("hostvars"))
         self.current = task_vars
         self._evaluators = create_evaluators(templar)
         self._manager = task_vars["hostvars"]._variable_manager
-        self._task = _get_running_task()
         self._play = self._task.get_play() if self._task else None
 
     @property

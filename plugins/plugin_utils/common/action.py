@@ -75,7 +75,7 @@ class Action(ActionBase):
     """
 
     def run(self, tmp: None = None, task_vars: Unchecked = None) -> TaskData:
-        require_supported_ansible(action=self, hostvars=(task_vars or {}).get("hostvars"))
+        require_supported_ansible(plugin=self, action=self, hostvars=(task_vars or {}).get("hostvars"))
         super().run(tmp, task_vars)
         ledger, host = LeaseLedger(), self._task.delegate_to or task_vars["inventory_hostname"]
         if loss := ledger.find_loss(host):

@@ -9,6 +9,7 @@ from ansible.errors import AnsibleError
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
 from ansible.template import Templar
+from ansible_collections.cistern.core.plugins.lookup import spec
 from ansible_collections.cistern.core.plugins.plugin_utils import ansible_compat as compat
 from hostile_text import FRAGMENTS
 
@@ -50,6 +51,19 @@ def test_missing_internal_module_is_reported_by_the_version_check(module, monkey
     loaded = runpy.run_path(compat.__file__)
     with pytest.raises(AnsibleError, match=f"ANSIBLE_INTERNALS_CHANGED.*{compat.release.__version__}.*{module}"):
         loaded["require_supported_ansible"]()
+
+
+def test_lookup_reports_a_missing_internal_before_it_uses_one():
+    lookup = spec.LookupModule(DataLoader(), Templar(DataLoader()))
+    del lookup._templar
+    with pytest.raises(AnsibleError, match=r"ANSIBLE_INTERNALS_CHANGED.*_templar"):
+        lookup.run(["preflight.groups"], {})
+
+
+def test_missing_method_of_the_running_task_is_reported(monkeypatch):
+    monkeypatch.setattr(compat, "_get_running_task", object)
+    with pytest.raises(AnsibleError, match=r"ANSIBLE_INTERNALS_CHANGED.*get_play"):
+        compat.TaskVariableSource(Templar(DataLoader()), {"hostvars": mock.Mock()})
 
 
 def test_all_missing_internals_are_reported_in_one_error(monkeypatch):
