@@ -26,7 +26,8 @@ _ERROR = re.compile(
 )
 # Warnings, Redis's heading of an error, and the lines with which PostgreSQL follows one.
 _NO_CAUSE = re.compile(
-    "WARNING|FATAL CONFIG FILE|HINT:|DETAIL:|pg_ctl: could not start|due to startup process|system is starting up"
+    r"^(\S+ )?WARNING|FATAL CONFIG FILE|HINT:|DETAIL:"
+    r"|pg_ctl: could not start|due to startup process|system is starting up"
 )
 
 
@@ -85,7 +86,9 @@ def find_cause(lines: Sequence[str]) -> str:
 
     It is the first of the last consecutive errors. The program has survived earlier ones, and warnings.
     """
-    output = "\n".join(strip_time(line) for line in lines if not _NO_CAUSE.search(line))
+    output = "\n".join(text for text in map(strip_time, lines) if not _NO_CAUSE.search(text))
+    # Redis logs this before it loads its data (main() in src/server.c).
+    output = output.rpartition("Server initialized\n")[2]
     # Redis quotes a rejected directive, and gives the reason on the next line (loadServerConfigFromString).
     output = re.sub(r"(?m)^(>>> .*)\n", r"\1: ", output)
     # A message with a code is the start guard's. It stands alone, because the start may have continued after it.

@@ -30,6 +30,12 @@ RECOVERY = """\
 2027-01-04 20:13:59.360 UTC [83] FATAL:  the database system is starting up
 2027-01-04 20:13:59.360 UTC [81] LOG:  aborting startup due to startup process failure
 """
+# With `bind 127.0.0.1 -::1`, the server survives the first line.
+INITIALIZED = """\
+704:M 04 Jan 2027 20:13:59.360 # Warning: Could not create server TCP listening socket ::1:6379: bind: Cannot assign
+704:M 04 Jan 2027 20:13:59.360 # Server initialized
+704:M 04 Jan 2027 20:13:59.360 # WARNING Memory overcommit must be enabled! Without it, a background save may fail
+704:M 04 Jan 2027 20:13:59.360 # """
 DIRECTIVE = [
     "*** FATAL CONFIG FILE ERROR (Redis 7.0.15) ***",
     "Reading the configuration file, at line 26",
@@ -64,6 +70,8 @@ def fail_start(monkeypatch, tmp_path):
     [
         (REDIS, [], "Warning: Could not create server TCP"),
         (POSTGRESQL, ["pg_ctl: could not start server"], "FATAL:  could not map"),
+        (f"{INITIALIZED}Unknown command 'foo' reading the append only file a.aof\n", [], "Unknown command"),
+        (f"{INITIALIZED}Aborting Redis startup because of ACL errors: a:1. WARNING: ACL errors\n", [], "Aborting"),
         (POSTGRESQL + PG_CTL, [], "FATAL:  could not map"),
         (RECOVERY + PG_CTL, [], "PANIC:  could not locate"),
         ("", [*DIRECTIVE, "Permission denied"], ">>> 'a b': Permission denied"),
