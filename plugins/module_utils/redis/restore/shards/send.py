@@ -8,6 +8,7 @@ from ....host.findings import Finding
 from ...cluster.observe import Nodes
 from ...cluster.slots import compute_key_slot, convert_to_ranges, format_ranges
 from ...connection import Client, RedisError
+from ...replies import Kind, classify
 from .spool import Entry
 from .users import USER
 
@@ -70,7 +71,7 @@ class Sender:
         try:
             client.execute_pipeline(commands)
         except RedisError as error:
-            if "maxmemory" not in str(error):
+            if classify(error) is not Kind.OUT_OF_MEMORY:
                 raise
             limit = int(self.nodes.command(endpoint, "CONFIG", "GET", "maxmemory")[1])
             try:
