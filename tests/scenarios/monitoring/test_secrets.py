@@ -37,17 +37,17 @@ def test_postgresql_exporter_reads_statistics_but_no_data(machines):
 
         assert run_query("cistern-exporter", "SELECT count(*) FROM pg_stat_activity").succeeded
         assert run_query("nobody", "SELECT 1").failed and run_query("prometheus", "SELECT 1").failed
-        assert run_query("postgres", "CREATE TABLE IF NOT EXISTS seen_by_nobody (a int)", "postgres").succeeded
+        assert run_query("postgres", "CREATE TABLE IF NOT EXISTS public.seen_by_nobody (a int)", "postgres").succeeded
         for query in (
-            "SELECT * FROM seen_by_nobody",
+            "SELECT * FROM public.seen_by_nobody",
             "SELECT rolpassword FROM pg_authid",
-            "CREATE TABLE a (b int)",
+            "CREATE TABLE public.a (b int)",
             "ALTER SYSTEM SET log_statement = 'all'",
             "SELECT pg_read_file('/etc/passwd')",
-            "DROP TABLE seen_by_nobody",
+            "DROP TABLE public.seen_by_nobody",
         ):
             assert run_query("cistern-exporter", query).failed, query
-        assert run_query("postgres", "DROP TABLE seen_by_nobody", "postgres").succeeded
+        assert run_query("postgres", "DROP TABLE public.seen_by_nobody", "postgres").succeeded
 
 
 def test_secret_leak_scanner_finds_the_exporter_password_in_its_password_file(machines, secrets):
