@@ -68,11 +68,13 @@ INTERNALS = {
 }
 TAGGED_INTERNALS = {
     "plugin": ("_templar._engine.template:mode", "_templar.copy_with_new_env", "_loader.get_text_file_contents"),
+    "worker": ("task",),
     "ansible._internal._task": ("TaskContext.current",),
     "ansible._internal._templating._engine": ("TemplateMode.ALWAYS_FINALIZE",),
 }
 UNTAGGED_INTERNALS = {
     "plugin": ("_loader._get_file_contents", "_templar._loader"),
+    "worker": ("_task",),
     "ansible.executor.process.worker": ("current_worker",),
     "ansible.parsing.yaml.objects": ("AnsibleVaultEncryptedUnicode",),
     "ansible.template": ("AnsibleEnvironment.concat", "AnsibleNativeEnvironment", "_ansible_finalize"),
@@ -309,10 +311,9 @@ def forget_remote_temporary_directory(action: ActionBase) -> None:
 
 def _get_running_task() -> Any:
     """Return the task of this worker process, or None in Ansible's main process."""
-    if not HAS_DATA_TAGGING:
-        return worker.current_worker._task if worker.current_worker else None
-    context = TaskContext.current(optional=True)
-    return context.task if context else None
+    current = TaskContext.current(optional=True) if HAS_DATA_TAGGING else worker.current_worker
+    require_supported_ansible(worker=current)
+    return current and (current.task if HAS_DATA_TAGGING else current._task)
 
 
 class TaskVariableSource:

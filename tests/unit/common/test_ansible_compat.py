@@ -66,6 +66,13 @@ def test_missing_method_of_the_running_task_is_reported(monkeypatch):
         compat.TaskVariableSource(Templar(DataLoader()), {"hostvars": mock.Mock()})
 
 
+def test_worker_without_its_task_is_reported(monkeypatch):
+    owner = mock.Mock(current=lambda optional: object(), current_worker=object())
+    monkeypatch.setattr(compat, "TaskContext" if compat.HAS_DATA_TAGGING else "worker", owner)
+    with pytest.raises(AnsibleError, match=r"ANSIBLE_INTERNALS_CHANGED.*worker\._?task"):
+        compat.TaskVariableSource(Templar(DataLoader()), {})
+
+
 def test_all_missing_internals_are_reported_in_one_error(monkeypatch):
     monkeypatch.delattr(ActionBase, "_execute_module")
     action, hostvars = mock.Mock(), mock.Mock()
