@@ -29,6 +29,10 @@ _NO_CAUSE = re.compile(
     r"^(\S+ )?WARNING|FATAL CONFIG FILE|HINT:|DETAIL:"
     r"|pg_ctl: could not start|due to startup process|system is starting up"
 )
+# Redis starts without an optional address, and PostgreSQL with any one address. Otherwise the next line ends the start.
+_SURVIVED_BIND_ERROR = re.compile(
+    r"(?m)^.*(TCP listening socket|could not bind IP).*\n(?!.*(Failed listening|could not create any TCP))"
+)
 
 
 def read_command_output(*words: str, seconds: float = SECONDS, text: str = "") -> str:
@@ -87,6 +91,7 @@ def find_cause(lines: Sequence[str]) -> str:
     It is the first of the last consecutive errors. The program has survived earlier ones, and warnings.
     """
     output = "\n".join(text for text in map(strip_time, lines) if not _NO_CAUSE.search(text))
+    output = _SURVIVED_BIND_ERROR.sub("", output)
     # Redis logs this before it loads its data (main() in src/server.c).
     output = output.rpartition("Server initialized\n")[2]
     # Redis quotes a rejected directive, and gives the reason on the next line (loadServerConfigFromString).

@@ -30,9 +30,12 @@ RECOVERY = """\
 2027-01-04 20:13:59.360 UTC [83] FATAL:  the database system is starting up
 2027-01-04 20:13:59.360 UTC [81] LOG:  aborting startup due to startup process failure
 """
-# With `bind 127.0.0.1 -::1`, the server survives the first line.
+NO_SOCKET = "Warning: Could not create server TCP listening socket"
+# With `bind 127.0.0.1 -::1`, the server survives this.
+OPTIONAL_ADDRESS = f"704:M 04 Jan 2027 20:13:59.360 # {NO_SOCKET} ::1:6379: bind: Cannot assign requested address"
+NOT_BOUND = 'LOG:  could not bind IPv6 address "::1"\nWARNING:  could not create listen socket for "::1"\n'
 INITIALIZED = """\
-704:M 04 Jan 2027 20:13:59.360 # Warning: Could not create server TCP listening socket ::1:6379: bind: Cannot assign
+704:M 04 Jan 2027 20:13:59.360 # Failed to write PID file: Permission denied
 704:M 04 Jan 2027 20:13:59.360 # Server initialized
 704:M 04 Jan 2027 20:13:59.360 # WARNING Memory overcommit must be enabled! Without it, a background save may fail
 704:M 04 Jan 2027 20:13:59.360 # """
@@ -72,6 +75,10 @@ def fail_start(monkeypatch, tmp_path):
         (POSTGRESQL, ["pg_ctl: could not start server"], "FATAL:  could not map"),
         (f"{INITIALIZED}Unknown command 'foo' reading the append only file a.aof\n", [], "Unknown command"),
         (f"{INITIALIZED}Aborting Redis startup because of ACL errors: a:1. WARNING: ACL errors\n", [], "Aborting"),
+        (f"{OPTIONAL_ADDRESS}\nFailed opening Unix socket: bind: No such file\n", [], "Failed opening Unix socket"),
+        ("\n".join([OPTIONAL_ADDRESS, *REDIS.splitlines()[-2:]]), [], f"{NO_SOCKET} 127.0.0.1"),
+        (f"{NOT_BOUND}FATAL:  could not create lock file\n", [], "FATAL:  could not create lock file"),
+        (f"{NOT_BOUND}FATAL:  could not create any TCP/IP sockets\n", [], "LOG:  could not bind"),
         (POSTGRESQL + PG_CTL, [], "FATAL:  could not map"),
         (RECOVERY + PG_CTL, [], "PANIC:  could not locate"),
         ("", [*DIRECTIVE, "Permission denied"], ">>> 'a b': Permission denied"),
