@@ -280,7 +280,7 @@ def find_undeclared_tables(tables: Mapping[str, Table], state: TablesState) -> I
         yield Finding(
             "CITUS_TABLE_UNDECLARED",
             f"these tables are not in citus_tables and stay distributed: {', '.join(names)}",
-            "List them there, or make each a local table with SELECT undistribute_table('<table>'). If the "
+            "List them there, or make each a local table with SELECT undistribute_table('<schema>.<table>'). If the "
             "application distributes all tables itself, set `citus_tables: {}`",
         ).as_warning()
 
