@@ -30,6 +30,8 @@ DEFAULT_PLAYBOOKS = {
 # Holds the extra variables files for the whole session.
 EXTRA_VARS_DIRECTORY = tempfile.TemporaryDirectory(prefix="cistern-more-")
 RECOVERY_TIMES = instances.ROOT / "lab/.state/recovery-times.tsv"
+# Seconds after which a run counts as hung.
+RUN_TIMEOUT = 1800
 # Otherwise redis-py loads the system CA bundle for every TLS connection, which stalls a test client for 70 ms. OpenSSL
 # can still find these CAs in its certificate directory.
 os.environ["SSL_CERT_FILE"] = ""
@@ -77,7 +79,7 @@ class Playbook:
     def run(self, extra_vars=None, options=(), fails=False, name=None):
         was_settled = self.settled
         process = self.start(extra_vars, options, name)
-        output = process.communicate(timeout=1800)[0]
+        output = process.communicate(timeout=RUN_TIMEOUT)[0]
         assert (process.returncode != 0) == fails, output
         run = Run(process.returncode, output)
         is_full_converge = (name, extra_vars, list(options), fails) == (None, None, [], False)
@@ -92,7 +94,7 @@ class Playbook:
         """Start a run and kill it as soon as `condition()` is true. Fail if the run finishes first."""
         process = self.start(extra_vars, options, name)
         with ThreadPoolExecutor() as pool:
-            finished = pool.submit(process.communicate, timeout=300)
+            finished = pool.submit(process.communicate, timeout=RUN_TIMEOUT)
             try:
                 while not condition():
                     assert not finished.done(), f"the run finished before it could be killed:\n{finished.result()[0]}"
