@@ -5,6 +5,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Sequence
 
+from ...module_utils.citus.access import POOLER
 from ...module_utils.citus.inspection.spec import NodeDrift
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.findings import Finding
@@ -114,9 +115,10 @@ def find_disabled_features(node: Node, facts: Facts) -> Iterator[Finding]:
     if not node.pgbouncer and observation.has_unit_installed(facts, node.pgbouncer_unit):
         yield Finding(
             "CITUS_PGBOUNCER_DISABLED",
-            "this run removes PgBouncer, and keeps its package",
+            f"this run removes PgBouncer. It keeps the package, and the role {POOLER}, which can read password hashes",
             "Run cistern.core.app_env for applications that connect to its port without a proxy. To remove the "
-            "package, run apt-get remove pgbouncer",
+            "package, run apt-get remove pgbouncer. To remove the role, run this as postgres in the database "
+            f'{node.database} on the primary coordinator: DROP OWNED BY "{POOLER}"; DROP ROLE "{POOLER}"',
             "citus_pgbouncer",
         ).as_warning()
     if not node.backup and observation.has_backup_services_installed(facts, node.backup_unit):

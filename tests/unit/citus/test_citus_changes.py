@@ -209,15 +209,19 @@ def test_reports_values_that_an_existing_node_does_not_use():
 
 
 @pytest.mark.parametrize(
-    ("unit", "variables", "code"),
+    ("unit", "variables", "expected"),
     [
-        ("cistern-pgbouncer-citus.service", {"citus_pgbouncer": True}, "CITUS_PGBOUNCER_DISABLED"),
-        ("cistern-citus-backup-citus@.service", BACKUP, "BACKUP_DISABLED"),
+        (
+            "cistern-pgbouncer-citus.service",
+            {"citus_pgbouncer": True},
+            Message("CITUS_PGBOUNCER_DISABLED", 'DROP ROLE "cistern-pgbouncer"'),
+        ),
+        ("cistern-citus-backup-citus@.service", BACKUP, Message("BACKUP_DISABLED")),
     ],
 )
-def test_reports_what_remains_of_a_disabled_feature(unit, variables, code):
+def test_reports_what_remains_of_a_disabled_feature(unit, variables, expected):
     parts = {"facts": Facts(programs=[f"/etc/systemd/system/{unit}"])}
-    assert validate(parts=parts)[0] == [Message(code)]
+    assert validate(parts=parts)[0] == [expected]
     assert validate(parts=parts, **variables)[0] == []
 
 
