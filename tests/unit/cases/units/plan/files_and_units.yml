@@ -247,6 +247,41 @@ stops_obsolete_timer_before_its_service:
     - [FILE_REMOVE, /etc/systemd/system/b.timer]
     - UNIT_DAEMON_RELOAD
 
+stops_job_of_removed_timer_before_removing_its_template:
+  # A running job would write its results again after the run has removed them.
+  want:
+    files:
+      /etc/systemd/system/b@.service:
+        {path: /etc/systemd/system/b@.service, content: x, owner: root, group: root, mode: '0644', absent: true}
+    units: {b@x.timer: {name: b@x.timer, files: [], reloads: [], ready: "", absent: true}}
+  have:
+    files: {/etc/systemd/system/b@.service: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 100}}
+    units: {b@x.timer: {load: loaded, active: active, enabled: enabled, activated: 1}}
+  steps:
+    - [UNIT_STOP, b@x.timer]
+    - [UNIT_STOP, b@x.service]
+    - [FILE_REMOVE, /etc/systemd/system/b@.service]
+    - UNIT_DAEMON_RELOAD
+
+stops_job_of_removed_timer_before_removing_its_service:
+  want:
+    files: {/etc/systemd/system/a.service: {absent: true}}
+    units: {a.timer: {absent: true}, a.service: {name: b.service, files: []}}
+  have:
+    units: {b.service: {load: loaded, active: active, enabled: enabled, activated: 200}}
+  steps:
+    - [UNIT_STOP, a.timer]
+    - [UNIT_STOP, a.service]
+    - [FILE_REMOVE, /etc/systemd/system/a.service]
+    - UNIT_DAEMON_RELOAD
+
+lets_job_finish_when_only_its_timer_is_removed:
+  want: {units: {b@x.timer: {name: b@x.timer, files: [], reloads: [], ready: "", absent: true}}}
+  have:
+    units: {b@x.timer: {load: loaded, active: active, enabled: enabled, activated: 1}}
+  steps:
+    - [UNIT_STOP, b@x.timer]
+
 waits_for_crash_looping_unit:
   # A rerun must fail again while the unit keeps exiting.
   want: {units: {a.service: {ready: 'http://127.0.0.1:9/'}}}
