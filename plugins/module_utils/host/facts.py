@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass, field
@@ -63,7 +64,8 @@ def gather_host_facts(names: Sequence[str], paths: Sequence[str], claims: Claims
     """Gather this host's OS release and hardware, and the state of the given packages (`names`), files and claims."""
     release = _read_os_release()
     installed = packages.query_installed_packages(names)
-    offered, reason = packages.query_first_candidate([name for name in names if name not in installed])
+    # A name can be a pattern, as in dpkg-query.
+    offered, reason = packages.query_first_candidate([name for name in names if not fnmatch.filter(installed, name)])
     return Facts(
         distribution=release.get("ID", "").capitalize(),
         release=release.get("VERSION_CODENAME", ""),

@@ -6,7 +6,7 @@ import subprocess
 import sys
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import packages, systemd
+from ansible_collections.cistern.core.plugins.module_utils.host import facts, packages, systemd
 
 POLICY = """redis-server:
   Installed: 5:7.0.15-2
@@ -45,6 +45,19 @@ def test_only_versions_up_to_the_candidate_make_a_security_update(monkeypatch, c
 @pytest.mark.parametrize("candidate", ["5:7.0.15-2", "5:7.0.15-1", "(none)"])
 def test_candidate_that_is_not_newer_is_no_update(monkeypatch, candidate):
     assert query_updates(monkeypatch, candidate) == {}
+
+
+@pytest.mark.usefixtures("stopped_systemd")
+@pytest.mark.parametrize(
+    ("names", "missing"),
+    [(["redis-server", "redis-*"], []), (["redis-tools", "redis-*", "valkey-*"], ["redis-tools", "valkey-*"])],
+)
+def test_facts_ask_apt_only_for_missing_packages(monkeypatch, names, missing):
+    asked = []
+    monkeypatch.setattr(packages, "_run_apt_policy", lambda names: asked.extend(names) or "")
+    monkeypatch.setattr(packages, "query_installed_packages", lambda names: {"redis-server": INSTALLED})
+    assert bool(facts.gather_host_facts(names, []).versions_unknown_reason) == bool(missing)
+    assert asked == missing
 
 
 # A process that has loaded a library, and waits.
