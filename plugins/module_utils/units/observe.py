@@ -44,6 +44,8 @@ class UnitsState:
     backup_paths: dict[str, str] = field(default_factory=dict)
     # The failed units among those that this run removes, or that an earlier run has removed.
     failed_leftovers: list[str] = field(default_factory=list)
+    # The running services whose unit file this run removes. They could recreate other removed files.
+    running_leftovers: list[str] = field(default_factory=list)
 
 
 def resolve_removals(spec: UnitsSpec) -> UnitsSpec:
@@ -90,7 +92,15 @@ def observe_units(spec: UnitsSpec) -> UnitsState:
         removable=removable,
         backup_paths={path: files.choose_backup_path(path) for path in unmanaged},
         failed_leftovers=_find_failed_leftovers(spec, found),
+        running_leftovers=_find_running_leftovers(spec, found, removable),
     )
+
+
+def _find_running_leftovers(spec: UnitsSpec, found: dict[str, FileState | None], removable: list[str]) -> list[str]:
+    removed = {*removable, *(file.path for file in spec.files if found[file.path])}
+    removed -= {file.path for file in spec.files if not file.absent}
+    services = [name for name in list_unit_names(sorted(removed)) if name.endswith(".service")]
+    return systemd.list_units("active,activating", *_build_patterns(services))
 
 
 def _find_failed_leftovers(spec: UnitsSpec, found: dict[str, FileState | None]) -> list[str]:
@@ -101,9 +111,12 @@ def _find_failed_leftovers(spec: UnitsSpec, found: dict[str, FileState | None]) 
     patterns += [unit.name for unit in spec.units if unit.absent]
     kept = list_unit_names(file.path for file in spec.files if not file.absent)
     kept += [unit.name for unit in spec.units if not unit.absent]
-    # A template such as a@.service has the instances a@*.service.
-    failed = systemd.list_failed_units(*dict.fromkeys(name.replace("@.", "@*.") for name in patterns))
-    return sorted({*failed} - {*_add_jobs(kept)})
+    return sorted({*systemd.list_failed_units(*_build_patterns(patterns))} - {*_add_jobs(kept)})
+
+
+def _build_patterns(names: list[str]) -> list[str]:
+    """Return globs for the units of these unit files. A template such as a@.service has the instances a@*.service."""
+    return list(dict.fromkeys(name.replace("@.", "@*.") for name in names))
 
 
 def _add_jobs(names: list[str]) -> list[str]:

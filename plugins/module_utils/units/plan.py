@@ -37,7 +37,7 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
     unmanaged = [path for path in paths + obsolete if path in state.backup_paths]
     # Back up all unmanaged files before writing any file, because one of those marks the first run as done.
     steps: list[UnitsStep] = [BackUpFile(path, state.backup_paths[path]) for path in unmanaged]
-    steps += map(StopUnit, _select_units_to_stop(spec, state, obsolete, changed))
+    steps += map(StopUnit, _select_units_to_stop(spec, state, obsolete))
     steps += [RemoveFile(file) if file.absent else WriteFile(file) for file in changed]
     steps += [RemoveUnlistedFile(path) for path in obsolete if path not in unmanaged]
     if {*spec.users} - {*state.users} or any(path.startswith(USERS) for path in paths):
@@ -52,20 +52,13 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
     return steps + [step for unit in spec.units if not unit.absent for step in _plan_unit(unit, state, paths)]
 
 
-def _select_units_to_stop(
-    spec: UnitsSpec, state: UnitsState, obsolete: list[str], changed: list[files.File]
-) -> list[str]:
-    """Return the units to stop. Timers come first, so that they cannot start their services again.
-
-    A timer's service is stopped if its unit file is removed too. Otherwise it could recreate the removed files.
-    """
+def _select_units_to_stop(spec: UnitsSpec, state: UnitsState, obsolete: list[str]) -> list[str]:
+    """Return the units to stop. Timers come first, so that they cannot start their services again."""
     names = list_unit_names(obsolete) + [unit.name for unit in spec.units if unit.absent]
     timers = [name for name in names if name.endswith(".timer") and _is_active_or_enabled(state, name)]
-    removed = {*names, *list_unit_names(file.path for file in changed if file.absent)}
     started = [name.removesuffix(".timer") + ".service" for name in timers]
-    # The unit file of a@b.service is the template a@.service.
-    jobs = [name for name in started if {name, re.sub("@.*", "@.service", name)} & removed]
-    return list(dict.fromkeys(timers + jobs + [name for name in names if _is_active_or_enabled(state, name)]))
+    others = [name for name in names if name in started or _is_active_or_enabled(state, name)]
+    return list(dict.fromkeys(timers + others + state.running_leftovers))
 
 
 def _is_active_or_enabled(state: UnitsState, name: str) -> bool:

@@ -73,10 +73,16 @@ def test_disabling_backups_removes_units_and_keeps_repository(orders, playbook, 
     write_random_keys(orders.instance.redis(), 500)
     orders.run("now")
     snapshots, keys = orders.snapshots(), orders.list_repository_files("keys")
+    # A job without a timer is still running.
+    slow = f"/run/systemd/system/{orders.unit}@now.service.d"
+    orders.sh(f"mkdir {slow}; printf '[Service]\\nExecStartPre=sleep 900\\n' > {slow}/slow.conf")
+    orders.sh(f"systemctl daemon-reload; systemctl start --no-block {orders.unit}@now.service")
     playbook.run(options=[*LIMIT, *override(["debian12"], {"redis_backup": {}})])
+    orders.sh(f"rm -r {slow}")
     files = "/etc/cistern/redis-backup* /etc/systemd/system/*redis-backup* /etc/systemd/system/*/*redis-backup*"
     running = f"systemctl list-units --plain --no-legend --state=active,activating '{orders.unit}*'"
-    assert orders.sh(f"ls -d {files} 2> /dev/null; {running}") == ""
+    # The interrupted job starts its cleanup, which ends by itself.
+    assert orders.sh(f"ls -d {files} 2> /dev/null; {running} | sed /-clean.service/d") == ""
     assert "cistern-backup" not in orders.instance.redis().acl_users()
     assert orders.snapshots() == snapshots
 

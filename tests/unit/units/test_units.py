@@ -3,9 +3,14 @@
 `want` and `have` override usual(), a timer and a service without drift. `steps` are the expected codes and values.
 """
 
-from ansible_collections.cistern.core.plugins.module_utils.host import records
+import dataclasses
+import fnmatch
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import records, systemd
 from ansible_collections.cistern.core.plugins.module_utils.host.files import File
 from ansible_collections.cistern.core.plugins.module_utils.host.steps import RemoveFile, WriteFile, apply_steps
+from ansible_collections.cistern.core.plugins.module_utils.units import observe
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState, observe_units
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes, summarize_steps
 from ansible_collections.cistern.core.plugins.module_utils.units.spec import UnitsSpec
@@ -51,6 +56,23 @@ def test_systemd_unit_plan_has_the_expected_steps(case_name):
     want = {**want, "files": list(want["files"].values()), "units": list(want["units"].values())}
     steps = plan_unit_changes(records.load(UnitsSpec, want), records.load(UnitsState, have))
     assert summarize_steps(steps) == parse_expected_messages(case["steps"])
+
+
+@pytest.mark.parametrize("is_listed", [True, False])
+def test_stops_only_the_running_jobs_whose_unit_file_is_removed(tmp_path, monkeypatch, is_listed):
+    def list_units(state, *patterns):
+        running = ["old@now.service", "older@now.service", "kept@now.service"] if "activating" in state else []
+        return [name for pattern in patterns for name in fnmatch.filter(running, pattern)]
+
+    monkeypatch.setattr(observe, "UNITS", f"{tmp_path}/")
+    monkeypatch.setattr(systemd, "list_units", list_units)
+    monkeypatch.setattr(systemd, "read_unit_states", lambda names: {})
+    kept, old = (File(str(tmp_path / f"{name}@.service"), USER, GROUP, "0644", "x") for name in ("kept", "old"))
+    apply_steps([WriteFile(kept), WriteFile(old)], None)
+    files = [kept, dataclasses.replace(old, absent=True)] if is_listed else [kept]
+    want = UnitsSpec(files, remove_unlisted=[] if is_listed else [f"{tmp_path}/*"])
+    steps = plan_unit_changes(want, observe_units(want))
+    assert summarize_steps(steps) == [Message("UNIT_STOP", "old@now.service"), Message("FILE_REMOVE", old.path)]
 
 
 def written(names):

@@ -257,9 +257,11 @@ stops_job_of_removed_timer_before_removing_its_template:
   have:
     files: {/etc/systemd/system/b@.service: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 100}}
     units: {b@x.timer: {load: loaded, active: active, enabled: enabled, activated: 1}}
+    running_leftovers: [b@x.service, b@without-timer.service]
   steps:
     - [UNIT_STOP, b@x.timer]
     - [UNIT_STOP, b@x.service]
+    - [UNIT_STOP, b@without-timer.service]
     - [FILE_REMOVE, /etc/systemd/system/b@.service]
     - UNIT_DAEMON_RELOAD
 
@@ -269,6 +271,7 @@ stops_job_of_removed_timer_before_removing_its_service:
     units: {a.timer: {absent: true}, a.service: {name: b.service, files: []}}
   have:
     units: {b.service: {load: loaded, active: active, enabled: enabled, activated: 200}}
+    running_leftovers: [a.service]
   steps:
     - [UNIT_STOP, a.timer]
     - [UNIT_STOP, a.service]
