@@ -82,7 +82,7 @@ __doctor_findings:
     topic: Connection refused
     means: the unit has failed
     warning_on_replica: true
-    caused_by: [disk, REDIS_CONF_BROKEN]
+    caused_by: [disk, REDIS_CONF_BROKEN, UNIT_CANNOT_START]
   REDIS_STOPPED: {severity: critical, topic: Connection refused, means: the unit is stopped, warning_on_replica: true}
   REDIS_START_BLOCKED: {severity: critical, topic: Connection refused, means: the start guard has blocked the start, warning_on_replica: true}
   REDIS_DATA_CORRUPT: {severity: critical, topic: Connection refused, means: "the server cannot load its RDB file, AOF or nodes.conf", warning_on_replica: true}
@@ -284,7 +284,7 @@ __doctor_findings:
     severity: warning
     topic: Sentinel
     means: the unit has failed
-    caused_by: [disk, SENTINEL_CONF_BROKEN]
+    caused_by: [disk, SENTINEL_CONF_BROKEN, UNIT_CANNOT_START]
   SENTINEL_STOPPED: {severity: warning, topic: Sentinel, means: the unit is stopped}
   SENTINEL_RESTARTED: {severity: warning, topic: Sentinel, means: systemd restarted the service after a failure}
   SENTINEL_NOT_ENABLED: {severity: warning, topic: Sentinel, means: the unit does not start at boot}
@@ -469,7 +469,7 @@ __doctor_findings:
     topic: Database
     means: the unit has failed
     warning_on_replica: true
-    caused_by: [disk, CITUS_DATA_MISSING]
+    caused_by: [disk, CITUS_DATA_MISSING, UNIT_CANNOT_START]
     outlasts_cause: true
   CITUS_STOPPED:
     severity: critical
