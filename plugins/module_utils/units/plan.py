@@ -17,6 +17,7 @@ from .steps import (
     ReloadUnit,
     RemoveUnlistedFile,
     RestartUnit,
+    RunCleanup,
     StartUnit,
     StopUnit,
     UnitsStep,
@@ -37,7 +38,9 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
     unmanaged = [path for path in paths + obsolete if path in state.backup_paths]
     # Back up all unmanaged files before writing any file, because one of those marks the first run as done.
     steps: list[UnitsStep] = [BackUpFile(path, state.backup_paths[path]) for path in unmanaged]
-    steps += map(StopUnit, _select_units_to_stop(spec, state, obsolete))
+    cleanups = _select_cleanups(state, changed)
+    steps += [StopUnit(name) for name in _select_units_to_stop(spec, state, obsolete) if name not in cleanups]
+    steps += map(RunCleanup, cleanups)
     steps += [RemoveFile(file) if file.absent else WriteFile(file) for file in changed]
     steps += [RemoveUnlistedFile(path) for path in obsolete if path not in unmanaged]
     if {*spec.users} - {*state.users} or any(path.startswith(USERS) for path in paths):
@@ -59,6 +62,13 @@ def _select_units_to_stop(spec: UnitsSpec, state: UnitsState, obsolete: list[str
     started = [name.removesuffix(".timer") + ".service" for name in timers]
     others = [name for name in names if name in started or _is_active_or_enabled(state, name)]
     return list(dict.fromkeys(timers + others + state.running_leftovers))
+
+
+def _select_cleanups(state: UnitsState, changed: list[files.File]) -> list[str]:
+    """Return the OnFailure units of the removed unit files if a job is running, because stopping it starts them."""
+    removed = [state.files[file.path] for file in changed if file.absent and file.path.startswith(UNITS)]
+    text = "\n".join(file.text or "" for file in removed if file)
+    return re.findall(r"(?m)^OnFailure=([\w-]+\.service)$", text) if state.running_leftovers else []
 
 
 def _is_active_or_enabled(state: UnitsState, name: str) -> bool:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import subprocess
 import time
 from dataclasses import dataclass
@@ -14,6 +15,8 @@ from .observe import request_url
 from .spec import COMMAND_TIMEOUT_SECONDS
 
 READY_SECONDS = 60
+# A cleanup may wait for a repository that no longer responds.
+CLEANUP_SECONDS = 60
 # Seconds that a unit must stay up; a program that cannot bind its port exits much sooner. The socket's owner is not
 # checked, because root cannot see it in every container.
 STABLE_SECONDS = 0.5
@@ -72,6 +75,23 @@ class StopUnit(UnitsStep):
     def apply(self, target: object) -> None:
         systemd.run_systemctl("disable", "--now", self.unit)
         # systemd would list a failed or interrupted job as failed even after its unit file is removed.
+        systemd.clear_failure(self.unit)
+
+
+@dataclass(frozen=True)
+class RunCleanup(UnitsStep):
+    """Run a oneshot unit, or wait for it if it is running. A failure must not prevent the removal of its jobs."""
+
+    code, hazard = "UNIT_CLEAN_UP", HARMLESS
+    unit: str
+
+    def describe(self) -> str:
+        return f"clean up after the interrupted job with {self.unit}"
+
+    def apply(self, target: object) -> None:
+        with contextlib.suppress(RuntimeError):
+            systemd.run_systemctl("start", self.unit, seconds=CLEANUP_SECONDS)
+        systemd.run_systemctl("stop", self.unit)
         systemd.clear_failure(self.unit)
 
 

@@ -6,6 +6,7 @@ import pytest
 from contents import write_random_keys
 from leaks import has_secret
 from messages import Message
+from waiting import wait_for
 
 LIMIT = ["--limit", "orders"]
 RECORD_COMMAND_LINES = """
@@ -72,17 +73,25 @@ def test_rejects_wrong_repository_password(orders, playbook, override):
 def test_disabling_backups_removes_units_and_keeps_repository(orders, playbook, override):
     write_random_keys(orders.instance.redis(), 500)
     orders.run("now")
+    # In a container, systemd can miss the exit of a service's last process and wait for the stop timeout.
+    drop_in = f"/run/systemd/system/{orders.unit}@now.service.d"
+    orders.sh(f"mkdir {drop_in}; printf '[Service]\\nTimeoutStopSec=1' > {drop_in}/test.conf; systemctl daemon-reload")
+    # A job without a timer is still running. Only its main process is frozen, so restic finishes.
+    orders.begin("now")
+    orders.sh(
+        f"timeout 60 sh -c 'until pgrep -f ^/usr/bin/restic.*[[:space:]]backup; do sleep .02; done'; "
+        f"kill -STOP $(systemctl show --property MainPID --value {orders.unit}@now)"
+    )
+    wait_for(lambda: not orders.sh("pgrep --runstates R,S,D -x restic; true"), 60)
+    assert "copy" in orders.leftovers()
     snapshots, keys = orders.snapshots(), orders.list_repository_files("keys")
-    # A job without a timer is still running.
-    slow = f"/run/systemd/system/{orders.unit}@now.service.d"
-    orders.sh(f"mkdir {slow}; printf '[Service]\\nExecStartPre=sleep 900\\n' > {slow}/slow.conf")
-    orders.sh(f"systemctl daemon-reload; systemctl start --no-block {orders.unit}@now.service")
+
     playbook.run(options=[*LIMIT, *override(["debian12"], {"redis_backup": {}})])
-    orders.sh(f"rm -r {slow}")
+    orders.sh(f"rm -r {drop_in}")
     files = "/etc/cistern/redis-backup* /etc/systemd/system/*redis-backup* /etc/systemd/system/*/*redis-backup*"
-    running = f"systemctl list-units --plain --no-legend --state=active,activating '{orders.unit}*'"
-    # The interrupted job starts its cleanup, which ends by itself.
-    assert orders.sh(f"ls -d {files} 2> /dev/null; {running} | sed /-clean.service/d") == ""
+    units = f"systemctl list-units --plain --no-legend --state=active,activating,failed '{orders.unit}*'"
+    assert orders.sh(f"ls -d {files} 2> /dev/null; {units}") == ""
+    assert orders.leftovers() == []
     assert "cistern-backup" not in orders.instance.redis().acl_users()
     assert orders.snapshots() == snapshots
 

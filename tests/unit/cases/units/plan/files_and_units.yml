@@ -278,6 +278,30 @@ stops_job_of_removed_timer_before_removing_its_service:
     - [FILE_REMOVE, /etc/systemd/system/a.service]
     - UNIT_DAEMON_RELOAD
 
+runs_cleanup_of_interrupted_job_before_removing_its_files: &cleanup
+  want:
+    files: {/etc/systemd/system/a.service: {absent: true}}
+    units: {a.service: {name: b.service, files: []}}
+  have: &interrupted
+    files: {/etc/systemd/system/a.service: {text: "[Unit]\nOnFailure=clean.service\n"}}
+    units: {b.service: {load: loaded, active: active, enabled: enabled, activated: 200}}
+    running_leftovers: [a.service]
+  steps:
+    - [UNIT_STOP, a.service]
+    - [UNIT_CLEAN_UP, clean.service]
+    - [FILE_REMOVE, /etc/systemd/system/a.service]
+    - UNIT_DAEMON_RELOAD
+
+lets_running_cleanup_finish:
+  <<: *cleanup
+  have: {<<: *interrupted, running_leftovers: [clean.service]}
+  steps: [[UNIT_CLEAN_UP, clean.service], [FILE_REMOVE, /etc/systemd/system/a.service], UNIT_DAEMON_RELOAD]
+
+runs_no_cleanup_without_a_running_job:
+  <<: *cleanup
+  have: {<<: *interrupted, running_leftovers: []}
+  steps: [[FILE_REMOVE, /etc/systemd/system/a.service], UNIT_DAEMON_RELOAD]
+
 lets_job_finish_when_only_its_timer_is_removed:
   want: {units: {b@x.timer: {name: b@x.timer, files: [], reloads: [], ready: "", absent: true}}}
   have:
