@@ -108,13 +108,14 @@ def test_full_disk_of_a_standby_or_of_redis_does_not_explain_a_failed_database_p
     assert ("ENV_DATABASE_PROBE_FAILED", "watch1") in list_causes({**other, "watch1": FAILED_PROBE})
 
 
-@pytest.mark.parametrize(("result", "code"), [("exit-code", "REDIS_FAILED"), ("success", "REDIS_STOPPED")])
-def test_obstacle_explains_a_unit_that_a_run_has_stopped_after_a_failed_start(result, code):
+@pytest.mark.parametrize("result", ["exit-code", "signal", "timeout", "success"])
+def test_obstacle_explains_a_unit_that_a_run_has_stopped_after_a_failed_start(result):
+    code, cause = ("REDIS_STOPPED", None) if result == "success" else ("REDIS_FAILED", "UNIT_CANNOT_START")
     obstacles = {"redis-server.service": [{"code": "UNIT_PATH_MISSING", "problem": "the hook is missing"}]}
     stopped = deep_merge(STOPPED, {"unit": {"active": "inactive", "result": result}})
     found = evaluate_changes({"have": {"redis2": {"redis": stopped, "start_obstacles": obstacles}}})[0]
     [finding] = [each for each in found if each.code == code]
-    assert (finding.cause and finding.cause.code) == ("UNIT_CANNOT_START" if result == "exit-code" else None)
+    assert (finding.cause and finding.cause.code) == cause
 
 
 def test_stopped_standby_explains_blocked_commits_and_their_locks():

@@ -99,7 +99,7 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
     elif isinstance(state, CitusState) and not state.data.is_initialized:
         start = case.format_reprovision_command(host, "--check", part=part)
     # A run stops a unit whose start has failed, and systemd keeps the result.
-    if unit.active == "failed" or unit.sub == "auto-restart" or (unit.active, unit.result) == ("inactive", "exit-code"):
+    if unit.active == "failed" or unit.sub == "auto-restart" or (unit.active == "inactive" and evidence["result"]):
         fix = start if part is Part.CITUS else case.format_reprovision_command(host)
         yield case.make_finding(f"{part.name}_FAILED", host, f"{server.unit} has failed.", evidence, fix)
     elif unit.active not in ("active", "reloading"):
