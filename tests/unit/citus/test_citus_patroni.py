@@ -342,6 +342,30 @@ def test_failed_takeover_starts_postgresql_as_a_primary_with_its_own_configurati
     assert calls[-2:] == [("unmask", spec.unit), ("start", spec.unit)]
 
 
+@pytest.mark.parametrize(("member", "is_stopped"), [("a", True), ("b", True), ("b", False), ("foreign", False)])
+def test_takeover_waits_until_stopped_members_expire_and_refuses_running_ones(
+    monkeypatch, tmp_path, member, is_stopped
+):
+    spec, state = make_state({"data_dir": str(tmp_path)}, UNMANAGED)
+    registered, clock, commands = api.RegisteredMember(member=member, group=1), [0.0], []
+
+    def poll(seconds, _interval):
+        for clock[0] in range(int(seconds) + 1):
+            yield clock[0]
+
+    def list_members(_config):
+        return [] if is_stopped and clock[0] > spec.patroni.settings.ttl else [registered]
+
+    monkeypatch.setattr(wait, "poll", poll)
+    monkeypatch.setattr(api, "list_registered_members", list_members)
+    monkeypatch.setattr(api, "run_patronictl", lambda _config, command, *_args, **_options: commands.append(command))
+    monkeypatch.setattr(Patroni, "start", lambda _self: commands.append("start"))
+    monkeypatch.setattr(Patroni, "wait_for", lambda *_args: None)
+    with nullcontext() if is_stopped else raises(Refused, "CITUS_PATRONI_SCOPE_IN_USE", member):
+        Patroni(Server(spec, state)).take_over()
+    assert commands == ["remove", "start"] * is_stopped
+
+
 @pytest.mark.parametrize(("had", "has"), [(True, False), (True, True), (False, True), (False, False)])
 def test_reports_the_remaining_proxies_when_the_last_one_leaves_the_inventory(had, has):
     spec, state = make_state({}, {"files": {CONFIG: {"text": PROXY_COMMENT * had}}})

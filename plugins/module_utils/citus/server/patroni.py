@@ -148,8 +148,13 @@ class Patroni:
         If Patroni fails, start the server with its postgresql@ systemd unit again.
         """
         spec, node = self.spec, self.node
-        members = api.list_registered_members(spec.config)
-        if others := [each for each in members if each.member not in spec.hosts or each.group == spec.group]:
+
+        def list_others() -> list[api.RegisteredMember]:
+            members = api.list_registered_members(spec.config)
+            return [each for each in members if each.member not in spec.hosts or each.group == spec.group]
+
+        # A stopped member stays registered until its key expires.
+        if others := wait.until_empty(list_others, spec.settings.ttl + spec.settings.loop_wait, 1):
             names = ", ".join(f"{each.member} ({each.host})" for each in others)
             raise Refused(
                 Finding(
