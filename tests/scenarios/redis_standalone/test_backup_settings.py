@@ -79,7 +79,7 @@ def test_disabling_backups_removes_units_and_keeps_repository(orders, playbook, 
     # A job without a timer is still running. Only its main process is frozen, so restic finishes.
     orders.begin("now")
     orders.sh(
-        f"timeout 60 sh -c 'until pgrep -f ^/usr/bin/restic.*[[:space:]]backup; do sleep .02; done'; "
+        f"timeout 60 sh -c 'until pgrep -f ^/usr/bin/restic.*[[:space:]]backup; do sleep .02; done' && "
         f"kill -STOP $(systemctl show --property MainPID --value {orders.unit}@now)"
     )
     wait_for(lambda: not orders.sh("pgrep --runstates R,S,D -x restic; true"), 60)
