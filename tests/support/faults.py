@@ -159,8 +159,9 @@ def _list_descendants(pid):
 def kill_modules(hosts):
     """Kill the Ansible modules on the hosts, which would otherwise keep running after their playbook was killed."""
     for instance in hosts:
-        # Pipelined modules appear as plain python3, and the hosts run no other Python programs.
-        run_on_host(instance, "pkill -9 -x python3 || true")
+        # Pipelined modules appear as plain python3. So does the start guard, which belongs to the Redis unit.
+        kill = "grep -qs cistern_start_guard /proc/$pid/cmdline || kill -9 $pid"
+        run_on_host(instance, f"for pid in $(pgrep -x python3); do {kill}; done || true")
 
 
 def clear_all_faults(instance):
