@@ -86,7 +86,7 @@ class RunCleanup(UnitsStep):
     unit: str
 
     def describe(self) -> str:
-        return f"clean up after the interrupted job with {self.unit}"
+        return f"clean up after any interrupted job with {self.unit}"
 
     def apply(self, target: object) -> None:
         with contextlib.suppress(RuntimeError):
