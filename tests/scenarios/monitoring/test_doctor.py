@@ -161,6 +161,19 @@ def test_doctor_reports_failed_unit_and_full_disk(diagnose, replicas, cleanup):
     assert "requirepass" in found.output
 
 
+def test_doctor_shows_why_postgresql_does_not_start_and_suggests_a_working_fix(diagnose, coordinator, cleanup):
+    path = f"{coordinator.directory}/conf.d/50-cistern.conf"
+    coordinator.run(f"systemctl stop {coordinator.unit}")
+    cleanup.callback(coordinator.run, f"systemctl start {coordinator.unit}")
+    preserve_file(cleanup, coordinator, path)
+    # pg_ctlcluster rejects this line before PostgreSQL opens its log.
+    coordinator.run(f"echo 'work_mem 8 MB !' >> {path}; ! systemctl start {coordinator.unit}")
+    found = diagnose()
+    assert path in found.output, found.output
+    subprocess.run(found.get_fix("CITUS_FAILED", coordinator.name), shell=True, cwd=instances.ROOT, check=True)
+    assert coordinator.value("SELECT 1 AS v") == 1
+
+
 def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, replicas, machines, cleanup):
     # The first replica is never redis3, whose application would lose the primary too.
     isolated, other = replicas

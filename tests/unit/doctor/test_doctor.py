@@ -144,6 +144,12 @@ def numbers_in(text):
     return [int(number) for number in re.findall(r"\d+", text)]
 
 
+def test_report_of_a_failed_unit_has_each_line_of_the_log_and_the_journal_once():
+    unit = {"active": "failed", "log": ["FATAL: first"], "journal": ["FATAL: first", "Error: second"]}
+    text = "\n".join(report.format_report(*evaluate_changes({"have": {"db1": {"citus": {"unit": unit}}}})))
+    assert text.count("FATAL: first") == text.count("Error: second") == 1
+
+
 def test_doctor_report_has_severity_host_evidence_and_command():
     found, evidence = evaluate_changes(CASES.read("redis-failed")["fires"])
     lines = report.format_report(found, evidence)

@@ -94,13 +94,17 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
         "log": unit.log or unit.journal,
     }
     start = f"systemctl start {quoted}"
+    is_empty = isinstance(state, CitusState) and not state.data.is_initialized
     if _is_patroni_disabled(server, state):
         start = case.format_reprovision_command(host, part=part)
-    elif isinstance(state, CitusState) and not state.data.is_initialized:
+    elif is_empty:
         start = case.format_reprovision_command(host, "--check", part=part)
     # A run stops a unit whose start has failed, and systemd keeps the result.
     if unit.active == "failed" or unit.sub == "auto-restart" or (unit.active == "inactive" and evidence["result"]):
-        fix = start if part is Part.CITUS else case.format_reprovision_command(host)
+        # A start can fail before the server opens its log. pg_ctlcluster also copies that log to the journal.
+        evidence = {**evidence, "log": unit.log, "journal": [line for line in unit.journal if line not in unit.log]}
+        # Unlike another start, a run repairs the files that Cistern writes.
+        fix = start if is_empty else case.format_reprovision_command(host, part=part)
         yield case.make_finding(f"{part.name}_FAILED", host, f"{server.unit} has failed.", evidence, fix)
     elif unit.active not in ("active", "reloading"):
         text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit.active, "is stopped")

@@ -76,7 +76,9 @@ citus-failed:
             pid: 0
             result: exit-code
             log:
-              - 'FATAL:  data directory has wrong ownership'
+              - 'LOG:  database system is shut down'
+            journal:
+              - 'Error: invalid line 1 in /etc/postgresql/17/citus/conf.d/50-cistern.conf'
           endpoints:
             192.0.2.15 5432:
               connects: false
@@ -90,8 +92,9 @@ citus-failed:
         - postgresql@17-citus.service
         - [failed, failed]
         - exit-code
-        - 'FATAL:  data directory has wrong ownership'
-      fix: systemctl start postgresql@17-citus.service
+        - 'LOG:  database system is shut down'
+        - 'Error: invalid line 1 in /etc/postgresql/17/citus/conf.d/50-cistern.conf'
+      fix: ansible-playbook -i inventories/staging cistern.core.citus
   quiet:
     have:
       db1:
