@@ -34,6 +34,17 @@ def test_doctor_findings_are_based_on_the_current_primary_of_each_citus_group(ha
     assert [f"{each.severity.value} {each.subject} {each.code}" for each in found] == findings
 
 
+@pytest.mark.parametrize(("restarts", "cause"), [(0, "CITUS_NOT_LISTENING"), (7, "CITUS_FAILED")])
+def test_patroni_in_a_restart_loop_has_failed_although_its_unit_is_active(restarts, cause):
+    member = {"role": None, "group": None, "api_error": "Connection refused"}
+    unit = {"restarts": restarts, "journal": ["yaml.parser.ParserError"] * restarts}
+    have = {"db1": {"citus": {"unit": unit, "sockets": [], "endpoints": "gone", "metadata": None, "member": member}}}
+    found, _evidence = evaluate_changes({"have": have}, make_healthy_citus_groups)
+    causes = [each for each in found if not each.cause]
+    assert causes[0].code == cause and causes[0].remedy.endswith("cistern.core.citus")
+    assert not restarts or (len(causes) == 1 and "ParserError" in str(causes[0].evidence))
+
+
 @pytest.mark.parametrize(("failing", "error"), [("", None), ("/patroni", "api_error"), ("/cluster", "etcd_error")])
 def test_doctor_distinguishes_a_patroni_api_failure_from_an_etcd_failure(monkeypatch, failing, error):
     def send_request(_api, _method, path):

@@ -567,7 +567,7 @@ __doctor_findings:
     severity: warning
     topic: Database
     means: Patroni's REST API does not respond
-    caused_by: [disk, CERTIFICATE_EXPIRED, PROCESS_FROZEN]
+    caused_by: [disk, CERTIFICATE_EXPIRED, PROCESS_FROZEN, CITUS_FAILED]
   CITUS_ETCD_UNAVAILABLE:
     severity: warning
     topic: Database

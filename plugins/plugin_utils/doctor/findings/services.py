@@ -63,11 +63,21 @@ def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceSta
         yield case.make_finding(
             f"{part.name}_NOT_ENABLED", host, f"{server.unit} does not start at boot.", evidence, fix
         )
-    if unit.is_active:
+    if unit.is_active and not _has_failed(state):
         yield from _check_listening_sockets(case, host, server, state)
     if unit.load != "not-found":
         yield from startup.check_next_start(case, host, server)
         yield from _check_log_rotation(case, host, server)
+
+
+def _has_failed(state: ServiceState) -> bool:
+    unit = state.unit
+    # A run stops a unit whose start has failed, and systemd keeps the result.
+    is_given_up = unit.active == "inactive" and unit.result not in ("", "success")
+    # In a restart loop, Patroni's unit is mostly active, because systemd does not wait until Patroni is ready.
+    is_down = isinstance(state, CitusState) and state.member and state.member.api_error and not state.sockets
+    is_looping = bool(unit.is_active and unit.restarts and is_down)
+    return unit.active == "failed" or unit.sub == "auto-restart" or is_given_up or is_looping
 
 
 def _is_patroni_disabled(server: Server, state: ServiceState) -> bool:
@@ -99,8 +109,7 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
         start = case.format_reprovision_command(host, part=part)
     elif is_empty:
         start = case.format_reprovision_command(host, "--check", part=part)
-    # A run stops a unit whose start has failed, and systemd keeps the result.
-    if unit.active == "failed" or unit.sub == "auto-restart" or (unit.active == "inactive" and evidence["result"]):
+    if _has_failed(state):
         # A start can fail before the server opens its log. pg_ctlcluster also copies that log to the journal.
         evidence = {**evidence, "log": unit.log, "journal": [line for line in unit.journal if line not in unit.log]}
         # Unlike another start, a run repairs the files that Cistern writes.
