@@ -2,8 +2,9 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
+import psycopg2
 import pytest
-from local_citus import TIMEOUT_SECONDS
+from local_citus import TIMEOUT_SECONDS, LocalCitus
 from local_host import ModuleFailed
 from messages import Message, raises
 from waiting import wait_for
@@ -97,3 +98,18 @@ def test_shard_rebalance_can_be_stopped_then_previewed_then_completed(cluster):
     assert cluster.run("citus_rebalance")["steps"] == planned
     assert cluster.shard_counts()[new] >= 4
     assert not cluster.run("citus_rebalance")["changed"]
+
+
+@pytest.mark.real_citus
+def test_cluster_without_workers_is_reported_with_a_statement_that_lets_it_distribute_tables(template):
+    with LocalCitus(template) as cluster:
+        [note] = cluster.run("citus_node")["notes"]
+        assert note == Message("CITUS_NO_SHARD_NODE", cluster.coordinator.name)
+        cluster.sql("CREATE TABLE alone (id bigint PRIMARY KEY)")
+        distribute = "SELECT create_distributed_table('alone', 'id', shard_count := 4)"
+        with pytest.raises(psycopg2.errors.InvalidParameterValue):
+            cluster.sql(distribute)
+        cluster.sql(note[note.index("SELECT") :].rstrip("."))
+        cluster.sql(distribute)
+        result = cluster.run("citus_node")
+        assert not result["changed"] and result["notes"] == []

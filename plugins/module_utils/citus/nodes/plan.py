@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ...host.formatting import format_pg_size
+from ...host.quoting import quote_literal
 from ..shard_moves import WaitForMoves, find_blockers
 from ..state import COORDINATOR, ClusterState, LocalNode, NodeState
 from .spec import NodesSpec
@@ -212,7 +213,7 @@ def _check_disk_space(spec: NodesSpec, state: ClusterState, drained: list[str]) 
 
 
 def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]:
-    """Return warnings about nodes that are not in the inventory, are unusable or hold no shards yet."""
+    """Return warnings about nodes that are not in the inventory, are unusable, or hold or accept no shards."""
     hosts = spec.hosts
     found = [
         Finding(
@@ -233,6 +234,15 @@ def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]
             f"no shards are on {', '.join(idle)} yet; run cistern.core.citus_rebalance to move existing shards there"
         )
         found.append(Finding("CITUS_NODE_HAS_NO_SHARDS", problem, severity=Severity.WARNING))
+    # citus_set_coordinator_host() registers the coordinator with shouldhaveshards = false.
+    if not any(node.should_have_shards for node in predict_nodes_after_plan(spec, state).values()):
+        own = spec.coordinator
+        remedy = (
+            f"Add a worker, or keep shards on {own.host} by running this in {spec.database} as a superuser: "
+            f"SELECT citus_set_node_property({quote_literal(own.address)}, {own.port}, 'shouldhaveshards', true)"
+        )
+        problem = "no node accepts shards, so no table can be distributed"
+        found.append(Finding("CITUS_NO_SHARD_NODE", problem, remedy, severity=Severity.WARNING))
     return found
 
 

@@ -197,3 +197,13 @@ waits_for_metadata_sync_before_adding_worker:
   steps:
     - CITUS_METADATA_WAIT
     - [CITUS_NODE_ADD, w3]
+
+reports_cluster_in_which_no_node_accepts_shards:
+  want: {nodes: {w1: null, w2: null, w3: null}}
+  have:
+    nodes: {w1: null, w2: null, w3: null}
+    shards: {w1: null, w2: null, w3: null}
+    probes: {w1: null, w2: null, w3: null}
+  steps: []
+  notes:
+    - [CITUS_NO_SHARD_NODE, c, citus_set_node_property]
