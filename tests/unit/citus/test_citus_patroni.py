@@ -10,6 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.ha.spec import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.ha.steps import SwitchOver
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.health import Group, evaluate_group_health
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import apply
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import Server
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.patroni import Patroni, StateTimeout
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
@@ -364,6 +365,20 @@ def test_takeover_waits_until_stopped_members_expire_and_refuses_running_ones(
     with nullcontext() if is_stopped else raises(Refused, "CITUS_PATRONI_SCOPE_IN_USE", member):
         Patroni(Server(spec, state)).take_over()
     assert commands == ["remove", "start"] * is_stopped
+
+
+@pytest.mark.parametrize("looks_active", [False, True])
+def test_run_waits_for_patroni_after_repairing_the_file_that_kept_it_in_a_restart_loop(monkeypatch, looks_active):
+    broken = {"running": None, "patroni": {"is_running": looks_active}, "files": {CONFIG: {"mode": "0600"}}}
+    haves = [broken]
+    monkeypatch.setattr(apply, "inspect_server", lambda *_, **__: Server(*make_state({"phase": "change"}, haves[-1])))
+    monkeypatch.setattr(
+        apply, "apply_steps", lambda *_: haves.append({"running": None, "patroni": {"is_running": False}})
+    )
+    monkeypatch.setattr(Patroni, "wait_until_ready", lambda _self: haves.append({}))
+    monkeypatch.setattr(apply.rollback, "discard_settings_backup", lambda _spec: None)
+    result = apply.run_phase(make_state({"phase": "change"})[0], False, lambda: None)
+    assert result.changed and haves[2:] == [{}]
 
 
 @pytest.mark.parametrize(("had", "has"), [(True, False), (True, True), (False, True), (False, False)])

@@ -90,10 +90,13 @@ def _configure(
         begin_changes()
         apply_steps(actions, server, FAILURES)
         request = replace(request, force=False)
-        if any(isinstance(step, StartPatroni) for step in actions):
+        if _starts_patroni(actions):
             _finish_patroni_start(request, server)
-        server = inspect_server(request, may_rotate=False)
-        steps = plan.plan_server_changes(server.spec, server.state)
+        server, steps = _plan_again(request)
+        if _starts_patroni(steps):
+            # In a restart loop, Patroni can look active at first. systemd now starts it with the repaired files.
+            _finish_patroni_start(request, server)
+            server, steps = _plan_again(request)
         require_convergence(_omit_pending_restart(steps))
         if not steps:
             rollback.discard_settings_backup(server.spec)
@@ -105,6 +108,15 @@ def _configure(
         notes=notes,
         diff=[files.build_file_diff(file, before.get(file.path)) for file in written],
     )
+
+
+def _plan_again(request: ServerRequest) -> tuple[Server, list[ServerStep]]:
+    server = inspect_server(request, may_rotate=False)
+    return server, plan.plan_server_changes(server.spec, server.state)
+
+
+def _starts_patroni(steps: list[ServerStep]) -> bool:
+    return any(isinstance(step, StartPatroni) for step in steps)
 
 
 def _plan_copies(steps: list[ServerStep], server: Server) -> list[KeepCopy]:
@@ -129,8 +141,7 @@ def _describe_kept_data(server: Server) -> Iterator[Finding]:
 def _finish_patroni_start(request: ServerRequest, server: Server) -> None:
     """Wait until a node is ready after Patroni has started on it, then apply the changes that need Patroni running."""
     Patroni(server).wait_until_ready()
-    server = inspect_server(request, may_rotate=False)
-    planned = plan.plan_server_changes(server.spec, server.state)
+    server, planned = _plan_again(request)
     steps = [step for step in planned if isinstance(step, (Reload, StorePatroniSettings))]
     refuse_unconfirmed_risks(steps, server.spec, server.state, request.confirm)
     for step in steps:
