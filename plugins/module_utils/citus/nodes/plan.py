@@ -239,7 +239,8 @@ def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]
         own = spec.coordinator
         remedy = (
             f"Add a worker, or keep shards on {own.host} by running this in {spec.database} as a superuser: "
-            f"SELECT citus_set_node_property({quote_literal(own.address)}, {own.port}, 'shouldhaveshards', true)"
+            f"SELECT pg_catalog.citus_set_node_property({quote_literal(own.address)}, {own.port}, "
+            "'shouldhaveshards', true)"
         )
         problem = "no node accepts shards, so no table can be distributed"
         found.append(Finding("CITUS_NO_SHARD_NODE", problem, remedy, severity=Severity.WARNING))

@@ -206,4 +206,4 @@ reports_cluster_in_which_no_node_accepts_shards:
     probes: {w1: null, w2: null, w3: null}
   steps: []
   notes:
-    - [CITUS_NO_SHARD_NODE, c, citus_set_node_property]
+    - [CITUS_NO_SHARD_NODE, c, pg_catalog.citus_set_node_property]
