@@ -343,10 +343,10 @@ def test_failed_takeover_starts_postgresql_as_a_primary_with_its_own_configurati
     assert calls[-2:] == [("unmask", spec.unit), ("start", spec.unit)]
 
 
-@pytest.mark.parametrize(("member", "is_stopped"), [("a", True), ("b", True), ("b", False), ("foreign", False)])
-def test_takeover_waits_until_stopped_members_expire_and_refuses_running_ones(
-    monkeypatch, tmp_path, member, is_stopped
-):
+@pytest.mark.parametrize(
+    ("member", "is_stopped"), [("a", True), ("b", True), ("b", False), ("foreign", False), ("foreign", True)]
+)
+def test_takeover_waits_until_stopped_members_expire_and_refuses_all_others(monkeypatch, tmp_path, member, is_stopped):
     spec, state = make_state({"data_dir": str(tmp_path)}, UNMANAGED)
     registered, clock, commands = api.RegisteredMember(member=member, group=1), [0.0], []
 
@@ -362,9 +362,10 @@ def test_takeover_waits_until_stopped_members_expire_and_refuses_running_ones(
     monkeypatch.setattr(api, "run_patronictl", lambda _config, command, *_args, **_options: commands.append(command))
     monkeypatch.setattr(Patroni, "start", lambda _self: commands.append("start"))
     monkeypatch.setattr(Patroni, "wait_for", lambda *_args: None)
-    with nullcontext() if is_stopped else raises(Refused, "CITUS_PATRONI_SCOPE_IN_USE", member):
+    is_free = is_stopped and member != "foreign"
+    with nullcontext() if is_free else raises(Refused, "CITUS_PATRONI_SCOPE_IN_USE", member):
         Patroni(Server(spec, state)).take_over()
-    assert commands == ["remove", "start"] * is_stopped
+    assert commands == ["remove", "start"] * is_free
 
 
 @pytest.mark.parametrize("looks_active", [False, True])

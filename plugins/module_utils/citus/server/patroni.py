@@ -153,8 +153,11 @@ class Patroni:
             members = api.list_registered_members(spec.config)
             return [each for each in members if each.member not in spec.hosts or each.group == spec.group]
 
-        # A stopped member stays registered until its key expires.
-        if others := wait.until_empty(list_others, spec.settings.ttl + spec.settings.loop_wait, 1):
+        others = list_others()
+        # A stopped member stays registered until its key expires. Another cluster may only be restarting.
+        if others and all(each.member in spec.hosts for each in others):
+            others = wait.until_empty(list_others, spec.settings.ttl + spec.settings.loop_wait, 1)
+        if others:
             names = ", ".join(f"{each.member} ({each.host})" for each in others)
             raise Refused(
                 Finding(
