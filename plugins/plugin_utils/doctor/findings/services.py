@@ -112,8 +112,10 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
     if _has_failed(state):
         # A start can fail before the server opens its log. pg_ctlcluster also copies that log to the journal.
         evidence = {**evidence, "log": unit.log, "journal": [line for line in unit.journal if line not in unit.log]}
-        # Unlike another start, a run repairs the files that Cistern writes.
+        # Unlike `systemctl start`, a run repairs the files that Cistern writes.
         fix = start if is_empty else case.format_reprovision_command(host, part=part)
+        if part is Part.CITUS and fix != start:
+            evidence = {**evidence, "recovery": f"If the run cannot reach a node, correct the cause and run: {start}"}
         yield case.make_finding(f"{part.name}_FAILED", host, f"{server.unit} has failed.", evidence, fix)
     elif unit.active not in ("active", "reloading"):
         text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit.active, "is stopped")

@@ -94,6 +94,7 @@ citus-failed:
         - exit-code
         - 'LOG:  database system is shut down'
         - 'Error: invalid line 1 in /etc/postgresql/17/citus/conf.d/50-cistern.conf'
+        - systemctl start postgresql@17-citus.service
       fix: ansible-playbook -i inventories/staging cistern.core.citus
   quiet:
     have:
