@@ -161,7 +161,7 @@ def kill_modules(hosts):
     for instance in hosts:
         # Pipelined modules appear as plain python3. So does the start guard, which belongs to the Redis unit.
         kill = "grep -qs cistern_start_guard /proc/$pid/cmdline || kill -9 $pid"
-        run_on_host(instance, f"for pid in $(pgrep -x python3); do {kill}; done || true")
+        run_on_host(instance, f"for pid in $(pgrep -x python3); do {kill}; done || true")  # It may have exited.
 
 
 def clear_all_faults(instance):
