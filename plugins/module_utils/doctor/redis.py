@@ -180,11 +180,11 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
             [str(server.port), configuration.get_directive_value(text, "port", str(server.port))]
         ):
             state, _attempt = redis_queries.probe_endpoint(state, "127.0.0.1", port, passwords, read)
-    if (default := state.users.get(acl.DEFAULT)) and default.enabled:
+    if default := state.users.get(acl.DEFAULT):
         # An unreadable file has its own finding.
         with contextlib.suppress(acl.Unusable, configuration.IncludeUnreadable):
             # The rules are sorted, which can put a selector or a reset in the wrong place.
-            rules = ["on", *(rule for rule in default.rules if not rule.startswith(("(", "reset")))]
+            rules = [rule for rule in default.rules if not rule.startswith(("(", "reset"))]
             state = dataclasses.replace(state, revoked_rules=acl.list_revoked_default_rules(rules, text, state.version))
     return dataclasses.replace(service.add_process_state(state, server.port), deployment=check_deployment(server))
 

@@ -47,11 +47,11 @@ OWN_USERS = (
     *(PREFIX + name for name in ("proxy", "exporter", "report", "backup", "warm")),
 )
 MAX_LISTED_USERS = 50
-# The rules of a disabled `default` user. Redis 6.0 checks its permissions when a client logs in with HELLO, as recent
-# versions of redis-py do (ACLCheckCommandPerm in src/acl.c).
-DISABLED_RULES = "off +hello"
-# The rules that give a user every key, channel and command.
+# The rules that give a user every key, channel and command. `default` needs them even while it is disabled: Redis 7.0
+# and later replay the AOF as that user, and skip the denied commands of a transaction (execCommand in src/multi.c).
 FULL_RULES = ("~*", "&*", "+@all")
+# Commands that operators commonly deny, and that no AOF contains.
+_NEVER_REPLAYED = ("debug", "keys", "module", "monitor", "save", "shutdown")
 # In a settings dictionary, a user's key is this prefix plus its name.
 KEY = "user "
 # Prefixes the server's error message in place of the normalized rules.
@@ -123,6 +123,10 @@ def is_rule_supported(rule: str, version: str | None) -> bool:
     """Return False for a rule that grants channels, if the version is known to be older than Redis 6.2."""
     grants_channels = rule.startswith("&") or rule == "allchannels"
     return not (grants_channels and version and versions.parse(version) < (6, 2))
+
+
+def list_full_rules(version: str | None) -> list[str]:
+    return [rule for rule in FULL_RULES if is_rule_supported(rule, version)]
 
 
 def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> list[User]:
@@ -348,13 +352,13 @@ def _list_missing_full_rules(words: Sequence[str]) -> list[str]:
 
 
 def list_revoked_default_rules(running: Sequence[str], conf_text: str, version: str | None) -> list[str]:
-    """Return the rules that undo a restriction of the enabled user `default`, whose line of ACL LIST is `running`.
+    """Return the rules that undo a restriction of the user `default`, whose line of ACL LIST is `running`.
 
     A restriction of the same kind in an ACL file or an included file is intended, so the user stays as it is. One in
     redis.conf itself comes from CONFIG REWRITE. Raises Unusable or configuration.IncludeUnreadable.
     """
     missing = [rule for rule in _list_missing_full_rules(running) if is_rule_supported(rule, version)]
-    if not missing or "on" not in running:
+    if not missing:
         return []
     text = configuration.expand_includes(configuration.remove_directives(conf_text, ("user",)))
     if path := configuration.get_directive_value(text, "aclfile"):
@@ -410,15 +414,52 @@ def has_conflicting_default_user(text: str, password: str, default_user: bool = 
     false. A conflict can arise because CONFIG REWRITE adds a `user default` line, which overrides requirepass.
     """
     state = parse_default_user(text)
+    if grant_full_rules_to_default_user(text) != text:
+        return True
     if not default_user:
         return state.is_enabled
     matches_password = state.is_enabled and not state.nopass and state.digests == {hash_password(password)}
-    lines = [words for words in map(_split_line, text.split("\n")) if _is_default_user_line(words)]
-    if not lines:
-        return False
-    # Redis 6.0 writes no rule for channels.
-    missing = {*_list_missing_full_rules(lines[-1])} - (set() if "resetchannels" in lines[-1] else {"&*"})
-    return not matches_password or bool(missing)
+    return DEFAULT in parse_users(text) and not matches_password
+
+
+def grant_full_rules_to_default_user(text: str) -> str:
+    """Return redis.conf with the missing FULL_RULES added to its line for the user `default`, if it has one."""
+
+    def complete(line: str) -> str:
+        words = _split_line(line)
+        missing = _list_missing_full_rules(words[2:]) if _is_default_user_line(words) else []
+        # Redis 6.0 has no rules for channels.
+        missing = [rule for rule in missing if rule != "&*" or "resetchannels" in words]
+        return " ".join([*words, *missing]) if missing else line
+
+    return "\n".join(map(complete, text.split("\n")))
+
+
+def validate_aof_replay(path: str, text: str, users: Iterable[User]) -> None:
+    """Raise Unusable if the ACL file `text` denies `default` a write, although other users write to the AOF too."""
+    others = {**parse_users(text), **{user.name: build_rules(user) for user in users}}
+    has_other_writer = any(
+        selector.writable_keys
+        for name, words in others.items()
+        if name != DEFAULT and name not in (PREFIX + "report", PREFIX + "backup")
+        for selector in parse_rules(words).selectors
+    )
+    root = parse_default_user(text).root
+    denied = [
+        rule[1:]
+        for rule in root.commands
+        if rule[1:].partition("|")[0] not in _NEVER_REPLAYED and not root.allows(rule[1:])
+    ]
+    if has_other_writer and (denied or "*" not in root.writable_keys or "*" not in root.readable_keys):
+        raise Unusable(
+            Finding(
+                "ACL_FILE_DEFAULT_RESTRICTED",
+                f"{_format_acl_path_for_message(path)} denies the user {DEFAULT} {', '.join(denied) or 'some keys'}. "
+                "Redis replays the AOF with that user's permissions, so a restart would drop such writes from the "
+                "transactions of other users",
+                f"Give {DEFAULT} the rules `~* +@all`, and move its restricted clients to a user in redis_users",
+            )
+        )
 
 
 def validate_no_users_lost(conf: str, users: Iterable[str], path: str) -> None:

@@ -229,10 +229,21 @@ def _parse_endpoint(text: str) -> tuple[str, int]:
 
 
 def list_client_addresses_of_user(client: Client, user: str) -> list[str]:
-    """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks.
+    """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks."""
+    return sorted({entry.address for entry in _list_lasting_clients(client, user)})
 
-    A connection that looks like a health check is included only if it is still open one second later.
+
+def disconnect_user(client: Client, user: str) -> None:
+    """Close the connections that list_client_addresses_of_user() reports.
+
+    Replicas and Sentinels stay connected: they may not have their new login yet, and Sentinels would fail over.
     """
+    for entry in _list_lasting_clients(client, user):
+        client.execute_command("CLIENT", "KILL", "ID", entry.id)
+
+
+def _list_lasting_clients(client: Client, user: str) -> list[ClientEntry]:
+    """A connection that looks like a health check is included only if it is still open one second later."""
     entries = _list_user_clients(client, user)
     transient_ids = {entry.id for entry in entries if _may_be_health_check_client(entry)}
     if transient_ids:
@@ -243,7 +254,7 @@ def list_client_addresses_of_user(client: Client, user: str) -> list[str]:
             if entry.id in transient_ids or not _may_be_health_check_client(entry)
         ]
         entries = [entry for entry in entries if not _may_be_health_check_client(entry)] + later
-    return sorted({entry.address for entry in entries})
+    return entries
 
 
 def _list_user_clients(client: Client, user: str) -> list[ClientEntry]:

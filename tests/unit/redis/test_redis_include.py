@@ -186,7 +186,7 @@ def test_warns_about_world_readable_acl_file(tmp_path):
         ("on ~* &* +@all", "", "7.0.15", []),
         ("on ~* +@all", "", "6.0.16", []),
         ("on ~a:* resetchannels +@all -@write (~* +@all)", "", "7.0.15", ["~*", "&*", "+@all"]),
-        ("off resetchannels -@all +hello", "", "7.0.15", []),
+        ("off resetchannels -@all +hello", "", "7.0.15", ["~*", "&*", "+@all"]),
         ("on ~* &* +@all -@read", "allkeys allchannels allcommands", "7.0.15", ["+@all"]),
         ("on &* +@all -flushall", "~* &* +@all -flushall", "7.0.15", ["~*"]),
     ],

@@ -194,6 +194,8 @@ def _add_acl_file(spec: InstanceSpec, state: InstanceState) -> InstanceState:
     found = files.read_file_state(path)
     permissions = acl.parse_default_user(acl_text, channels)
     acl.validate_default_user(path, permissions, _get_mode(spec))
+    if state.wanted["appendonly"] == "yes":
+        acl.validate_aof_replay(path, acl_text, spec.users)
     unmanaged = set(users) - set(acl.list_managed_users(users, spec.users, spec.remove_users))
     acl.validate_no_users_lost(spec.conf.path, unmanaged, path)
     wanted_text = acl.replace_managed_users(acl_text, spec.users, spec.remove_users)
@@ -385,7 +387,9 @@ def _add_default_user(spec: InstanceSpec, state: InstanceState, client: Client, 
     digests = {word[1:] for word in rules if word[:1] == "#"}
     in_file = state.acl_default.digests if state.acl_default else frozenset()
     is_disabling = "on" in rules and not spec.default_user
-    revoked = acl.list_revoked_default_rules(rules, spec.conf_text, state.running_version) if spec.default_user else []
+    # Enabling or disabling the user grants all rules anyway.
+    is_switching = ("on" in rules) != spec.default_user
+    revoked = [] if is_switching else acl.list_revoked_default_rules(rules, spec.conf_text, state.running_version)
     return replace(
         state,
         is_default_user_enabled="on" in rules,

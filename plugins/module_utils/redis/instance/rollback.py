@@ -136,6 +136,7 @@ def build_rollback_files_for_start(spec: InstanceSpec, state: InstanceState) -> 
         # The previous file may be older than a unit that needs `supervised` in it.
         names = (*GUARDED_DIRECTIVES, "supervised")
         text = configuration.remove_directives(text, names) + configuration.select_directives(conf.text or "", names)
+        text = acl.grant_full_rules_to_default_user(text)
     acl_file = {fs.realpath(state.acl_file): state.files[state.acl_file]} if state.acl_file else {}
     return {**_get_drop_ins(spec, state), **acl_file, path: dataclasses.replace(conf, text=text)}
 

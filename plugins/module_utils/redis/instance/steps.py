@@ -176,7 +176,8 @@ class WriteConfig(InstanceStep):
             text = configuration.remove_directives(text, ["appendonly"]) + f"appendonly {self.appendonly}\n"
         # With an ACL file, redis.conf must not contain users.
         text += "".join(acl.format_acl_user_line(user) + "\n" for user in spec.users if not state.acl_file)
-        text += "" if spec.default_user else f"user {acl.DEFAULT} {acl.DISABLED_RULES}\n"
+        if not spec.default_user:
+            text += f"user {acl.DEFAULT} off {' '.join(acl.list_full_rules(state.version))}\n"
         previous_acl_file = (state.running or state.on_disk or {}).get("aclfile", "") if state.files[self.path] else ""
         before = acl.adjust_user_lines_for_acl_file_change(state.get_text(self.path), previous_acl_file, state.acl_file)
         managed_users = acl.list_managed_users(acl.parse_users(before), spec.users, spec.remove_users)
@@ -343,9 +344,11 @@ class RestoreDefaultRules(InstanceStep):
     rules: list[str]
 
     def describe(self) -> str:
-        return f"restore the permissions of the default user: {' '.join(self.rules)}"
+        return f"restore the permissions of the default user, which also replays the AOF: {' '.join(self.rules)}"
 
     def apply(self, target: Instance) -> None:
+        if not target.spec.default_user:
+            runtime.disconnect_user(target.client, acl.DEFAULT)
         target.execute_acl_command("SETUSER", acl.DEFAULT, *self.rules)
 
 
@@ -374,9 +377,8 @@ class EnableDefaultUser(InstanceStep):
         return "enable the default user"
 
     def apply(self, target: Instance) -> None:
-        [user] = acl.remove_unsupported_acl_rules([acl.User(acl.DEFAULT, "~* &* +@all")], target.state.running_version)
-        digest = acl.hash_password(target.spec.password)
-        target.execute_acl_command("SETUSER", acl.DEFAULT, "on", "resetpass", f"#{digest}", *user.rules.split())
+        rules, digest = acl.list_full_rules(target.state.running_version), acl.hash_password(target.spec.password)
+        target.execute_acl_command("SETUSER", acl.DEFAULT, "on", "resetpass", f"#{digest}", *rules)
 
 
 @dataclass(frozen=True)
@@ -388,7 +390,10 @@ class DisableDefaultUser(InstanceStep):
         return "disable the default user"
 
     def apply(self, target: Instance) -> None:
-        target.execute_acl_command("SETUSER", acl.DEFAULT, *acl.DISABLED_RULES.split())
+        # `off` only rejects new logins. A client may have logged in since the plan was made.
+        target.execute_acl_command("SETUSER", acl.DEFAULT, "off")
+        runtime.disconnect_user(target.client, acl.DEFAULT)
+        target.execute_acl_command("SETUSER", acl.DEFAULT, *acl.list_full_rules(target.state.running_version))
 
 
 @dataclass(frozen=True)

@@ -137,7 +137,7 @@ __doctor_findings:
   ACL_DEFAULT_USER_RESTRICTED:
     severity: critical
     topic: Authentication error
-    means: the default user has lost permissions at runtime; a warning if it can still read and write
+    means: the default user has lost permissions; a warning if clients can still read and write and the AOF is off
     warning_on_replica: true
   ACL_PROXY_USER_MISSING: {severity: critical, topic: Authentication error, means: the proxies' user is missing or disabled, warning_on_replica: true}
   ACL_REQUESTS_DENIED: {severity: note, topic: Authentication error, means: the server denied commands or logins in the last hour}

@@ -46,17 +46,16 @@ def _check_default_user(case: Diagnosis, deployment: Deployment) -> Iterator[Doc
     for host in deployment.instance_hosts:
         state = case.get_evidence(host).redis
         # A restore blocks writes on purpose.
-        if (
-            not state
-            or not state.revoked_rules
-            or acl.RESTORE in state.users
-            or not case.get_instance(host).default_user
-        ):
+        if not state or not state.revoked_rules or acl.RESTORE in state.users:
             continue
         rules = " ".join(rule for rule in state.users[acl.DEFAULT].rules if not rule.startswith("("))
         access = derive_access(acl.DEFAULT, rules)
-        severity = Severity.WARNING if access.reads and access.writes and not access.prefix else None
-        text = f"The permissions of the user {acl.DEFAULT} were restricted at runtime."
+        is_usable = access.reads and access.writes and not access.prefix
+        severity = Severity.WARNING if is_usable or not case.get_instance(host).default_user else None
+        text = f"The permissions of the user {acl.DEFAULT} are restricted."
+        if state.persistence == "aof":
+            text += " Redis replays the AOF as that user, even if it is disabled, so a restart would drop transactions."
+            severity = None
         fix = case.format_reprovision_command(host)
         yield case.make_finding("ACL_DEFAULT_USER_RESTRICTED", host, text, {"rules": rules}, fix, severity)
 
