@@ -8,11 +8,14 @@ from dataclasses import dataclass
 
 from ..citus.server.patroni import RESTART_SECONDS, STATE_SECONDS
 from ..host import fs, wait
+from ..host.errors import Failed
+from ..host.findings import Finding
 from ..host.safety import Effect, Hazard, Risk, Step
-from ..redis import connection, loading
+from ..redis import connection, loading, runtime
 from ..redis.switchover.apply import switch_over
 from ..redis.switchover.shard import switch_over_shard
 from ..redis.switchover.spec import SwitchoverSpec
+from ..redis.topology import Node
 from .observe import read_boot
 from .spec import MARKER, Group, Machine
 
@@ -52,7 +55,7 @@ class SwitchOver(RebootStep):
 
 @dataclass(frozen=True)
 class Reboot(RebootStep):
-    """Checks that the data files will load, and records that the reboot begins. The role then reboots."""
+    """Saves the data of the Redis servers, and records that the reboot begins. The role then reboots."""
 
     code = "REBOOT_MACHINE"
     hazard = Hazard(Effect.ANY)
@@ -90,11 +93,29 @@ class Reboot(RebootStep):
         for each in target.redis:
             # The machine may have only a Sentinel of the deployment.
             for node in (node for node in each.members.nodes if node.host in target.hosts):
-                # The health check has reported a server that does not respond.
-                with contextlib.suppress(*connection.ERRORS):
-                    client = connection.connect_remote(node.address, node.port, [each.password], 10)
-                    loading.ensure_loadable_files(client)
+                _save_data(node, each.password, target.name)
         fs.write_text(MARKER, str(read_boot()))
+
+
+def _save_data(node: Node, password: str, machine: str) -> None:
+    """Raise Failed unless the server has written its data. A failed save at shutdown could not stop the reboot."""
+    try:
+        client = connection.connect_remote(node.address, node.port, [password], connection.COMMAND_TIMEOUT_SECONDS)
+        with contextlib.closing(client):
+            runtime.require_complete_aof(client)
+            loading.ensure_loadable_files(client)
+            if connection.parse_pairs(client.execute_command("CONFIG", "GET", "save"))["save"]:
+                runtime.save_snapshot(client)
+    except (RuntimeError, *connection.ERRORS) as error:
+        cause = Finding.from_error("REDIS_PERSISTENCE_FAILED", error).text.removesuffix(".")
+        raise Failed(
+            Finding(
+                "REBOOT_DATA_NOT_SAVED",
+                f"{machine} was not rebooted, because {node.host} has not saved its data: {cause}",
+                "Fix the cause that the server's log shows, and rerun. The server may reject writes until a save "
+                "succeeds",
+            )
+        ) from error
 
 
 def _describe_outage(group: Group, others: Sequence[str], machine: str) -> Risk:

@@ -115,6 +115,21 @@ def rewrite_aof(client: Client, seconds: float = STALL_SECONDS) -> None:
     )
 
 
+def require_complete_aof(client: Client) -> None:
+    """Before a planned stop, raise RuntimeError if the server cannot write its AOF. A failed rewrite is tried again.
+
+    After a full synchronization, a replica appends nothing until a rewrite has succeeded.
+    """
+    if not client.info("persistence").is_set("aof_enabled"):
+        return
+    wait_for_aof_rewrite_before_stop(client)
+    info = client.info("persistence")
+    if info.get_text("aof_last_write_status") != "ok":
+        raise RuntimeError("aof_last_write_status is not ok")
+    if info.get_text("aof_last_bgrewrite_status") != "ok":
+        rewrite_aof(client)
+
+
 def save_snapshot(client: Client, seconds: float = STALL_SECONDS) -> None:
     """Write a snapshot in the background and wait for it."""
     _start_background_save(client, "BGSAVE", seconds)

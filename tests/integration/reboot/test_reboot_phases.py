@@ -3,13 +3,16 @@
 import os
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.model.reboot import RebootModel
+from disk_faults import full_disks
 from local_cluster import LocalCluster
 from local_deployment import Deployment, ManagedSentinel
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_server
 from messages import extract_codes, raises
+from waiting import wait_for
 
 
 def run_phase(server, phase, **options):
@@ -134,3 +137,33 @@ def test_cluster_primary_returns_to_its_machine(network):
     run_phase(node, "rejoin")
     assert [each for each in nodes if each.is_primary()] == primaries
     assert run_phase(node, "inspect")["state"]["former_primaries"] == []
+
+
+def test_refuses_to_reboot_if_the_rewrite_of_a_damaged_aof_is_rejected(network):
+    config = {"appendonly": True, "rename-command": ['BGREWRITEAOF ""']}
+    [server] = Deployment(network, redis_config=config).converge().instances
+    workload.write(server)
+    with max(server.data_directory.rglob("*.aof")).open("r+b") as file:
+        file.write(b"damaged")
+    with raises(ModuleFailed, "REBOOT_DATA_NOT_SAVED", server.name):
+        run_phase(server, "vacate", confirm=[server.name])
+    assert not server.host.path("marker").exists()
+
+
+@pytest.mark.parametrize("config", [{"save": "3600 1"}, {"appendonly": True, "save": ""}], ids=["RDB", "AOF"])
+def test_reboots_only_after_the_data_is_saved(network, config):
+    [server] = Deployment(network, redis_config=config).converge().instances
+    expected = workload.write(server, value_bytes=4000)
+    with full_disks(server):
+        if "appendonly" in config:
+            server.call("BGREWRITEAOF")
+            wait_for(lambda: server.call("INFO", "persistence")["aof_last_bgrewrite_status"] == "err", 60)
+        with raises(ModuleFailed, "REBOOT_DATA_NOT_SAVED", server.name):
+            run_phase(server, "vacate", confirm=[server.name])
+    assert not server.host.path("marker").exists()
+    if "appendonly" not in config:
+        server.call("SAVE")
+    run_phase(server, "vacate", confirm=[server.name])
+    server.service.kill(power_loss=True)
+    server.service.start()
+    workload.assert_content(server, expected)

@@ -145,9 +145,7 @@ def save_data_before_restart(client: Client, unit: str, old: Settings, new: Sett
         if needs_aof_rewrite(old, new):
             rewrite_aof(client, old, new)
         if old["appendonly"] == "yes":
-            runtime.wait_for_aof_rewrite_before_stop(client)
-            if client.info("persistence").get_text("aof_last_write_status") != "ok":
-                raise RuntimeError("aof_last_write_status is not ok")
+            runtime.require_complete_aof(client)
         loading.ensure_loadable_files(client)
         if old["save"] or save_first:
             with discard_temporary_snapshot(old):
