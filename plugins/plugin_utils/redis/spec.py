@@ -25,7 +25,7 @@ from ..common import repositories, role_files
 from ..common.certificates import Authority
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared, convert_value, parse_integer_or_default, validate_value
-from . import addresses, buffers, directives, schema
+from . import addresses, buffers, directives, isolation, schema
 from .conf_syntax import Directives, parse_size
 
 T = TypeVar("T")
@@ -373,6 +373,8 @@ class Instance(Host):
         """The role's baseline merged with the inventory's directives. Omits the directives that the role computes."""
         declared = {name: value for values in self.layers.values() for name, value in values.items()}
         scaled = buffers.derive_defaults(declared.get("maxmemory")) if self.mode.linked else {}
+        if self.mode.has_sentinels:
+            scaled |= isolation.derive_defaults(self.monitor_settings["down-after-milliseconds"])
         return {**schema.get_baseline(self.mode.name), **scaled, **self.baseline_overrides, **declared}
 
     @property

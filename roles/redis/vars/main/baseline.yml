@@ -14,13 +14,13 @@ __redis_baseline:
   rdb-del-sync-files: true
   # Otherwise a replica that cannot save crashes at the next write, and restarts with old data. Redis 6 never does that.
   replica-ignore-disk-write-errors: true
-# The backlog lets a restarted replica resynchronize partially. With Sentinel, an isolated primary rejects writes after 10 seconds without a replica,
-# which bounds the data loss in a split brain.
+# The backlog lets a restarted replica resynchronize partially. With Sentinel, an isolated primary rejects writes before the Sentinels give it up.
+# min-replicas-max-lag is the value for the default down-after-milliseconds; plugins/plugin_utils/redis/isolation.py derives it.
 __redis_mode_baseline:
   standalone: {}
   # The two buffer sizes are those for the default maxmemory. plugins/plugin_utils/redis/buffers.py scales them.
   replication: {repl-backlog-size: 16mb, client-output-buffer-limit: replica 256mb 0 0}
-  sentinel: {repl-backlog-size: 16mb, client-output-buffer-limit: replica 256mb 0 0, min-replicas-to-write: 1, min-replicas-max-lag: 10}
+  sentinel: {repl-backlog-size: 16mb, client-output-buffer-limit: replica 256mb 0 0, min-replicas-to-write: 1, min-replicas-max-lag: 3}
   # A cache keeps serving the other slots if a shard is lost. A diskless sync starts at once, because a primary rarely has a second replica to wait
   # for.
   cluster:
