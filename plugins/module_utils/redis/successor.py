@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
 from ..host.findings import Finding
-from ..host.formatting import format_count, format_size
+from ..host.formatting import format_count, format_duration, format_size
 from ..host.quoting import format_extra_variable
 from ..host.safety import Risk
-from . import data_sets, health, write_block
+from . import clocks, data_sets, health, write_block
 from .connection import Client, parse_pairs
 from .info import Info
 from .topology import Deployment, View
@@ -22,7 +22,7 @@ from .topology import Deployment, View
 
 @dataclass(frozen=True)
 class WriteLimits:
-    """The conditions that decide whether a server accepts writes as a primary. Sizes are in bytes."""
+    """The conditions under which a server keeps its keys and accepts writes as a primary. Sizes are bytes."""
 
     # The field of INFO persistence that reports a failure which blocks writes, or "".
     disk_error: str = ""
@@ -32,6 +32,8 @@ class WriteLimits:
     can_evict: bool = True
     # min-replicas-to-write without any write block, or 0 if the server does not enforce it.
     min_replicas: int = 0
+    # None if it is unknown.
+    clock: clocks.Offset | None = field(default=None, compare=False)
 
     @property
     def is_out_of_memory(self) -> bool:
@@ -52,7 +54,7 @@ def read_write_limits(client: Client, info: Info) -> WriteLimits:
     """Query the settings only if INFO shows that they matter."""
     matter = "min_slaves_good_slaves" in info or info.get_text("rdb_last_bgsave_status", "ok") != "ok"
     words = [word for name in health.WRITE_SETTINGS if matter for word in client.execute_command("CONFIG", "GET", name)]
-    return parse_write_limits(info, parse_pairs(words))
+    return replace(parse_write_limits(info, parse_pairs(words)), clock=clocks.read_offset(client))
 
 
 def parse_write_limits(info: Info, settings: Mapping[str, str]) -> WriteLimits:
@@ -81,6 +83,8 @@ def find_obstacles(replica: Server, primary: Server | None, others: Sequence[Ser
     obstacle except missing keys, so that the operator can still leave a primary that is in a worse state.
     """
     found = [*find_disk_obstacle(replica.host, replica.limits), *_find_memory_obstacle(replica, primary, others)]
+    reference = {each.host: each.limits.clock for each in ([primary] if primary else others)}
+    found += find_clock_obstacle(replica.host, replica.limits.clock, reference, has_primary=bool(primary))
     if not primary:
         return found
     if replica.is_linked and data_sets.lacks_most_keys_of(replica.data, primary.data):
@@ -122,6 +126,35 @@ def find_disk_obstacle(host: str, limits: WriteLimits) -> Iterator[Risk]:
             f"Check the free space and permissions of its data directory, then run {command} on it.",
             host,
         )
+
+
+def find_clock_obstacle(
+    host: str, clock: clocks.Offset | None, others: Mapping[str, clocks.Offset | None], has_primary: bool = True
+) -> Iterator[Risk]:
+    """Yield the risk of letting `host` judge the expiry of keys. `others` has the clock of their primary, by name.
+
+    If that primary is down, `others` has the remaining members, and the observer's clock counts as one more. A tie
+    counts against the clock that is ahead, because only that one deletes keys.
+    """
+    witnesses = {name: each for name, each in others.items() if each}
+    if not has_primary:
+        witnesses["the machine that ran this check"] = clocks.Offset()
+    leads = {name: clocks.compute_lead(clock, each) for name, each in witnesses.items()}
+    ahead = [name for name, lead in leads.items() if lead > 0]
+    behind = [name for name, lead in leads.items() if lead < 0]
+    if ahead and 2 * len(ahead) >= len(leads):
+        other, relation, effect = ahead[0], "ahead of", "delete every key that has less time left"
+    elif 2 * len(behind) > len(leads):
+        other, relation, effect = behind[0], "behind", "let keys expire that much later"
+    else:
+        return
+    yield Risk(
+        "REDIS_CLOCK_DIFFERS",
+        f"The clock of {host} is {format_duration(abs(leads[other]))} {relation} that of {other}. As the primary of "
+        f"the keys, {host} would {effect}.",
+        "Correct the wrong clock; `timedatectl` shows whether a machine is synchronized.",
+        host,
+    )
 
 
 def _find_memory_obstacle(replica: Server, primary: Server | None, others: Sequence[Server]) -> Iterator[Risk]:

@@ -259,6 +259,9 @@ class MoveSlots(ClusterStep):
         ]
         source = state.get_view_of_primary(self.source.endpoint)
         yield from risks.find_risk_of_exceeding_maxmemory(source, self.target, incoming, spec, state)
+        if source.keys:
+            clock = state.nodes[self.target.endpoint].limits.clock
+            yield from successor.find_clock_obstacle(self.target.host, clock, {self.source.host: source.limits.clock})
         yield from risks.find_risks_to_clients_of_moved_slots(self.source, self.target, spec.name, state)
 
     def apply(self, run: Run) -> None:

@@ -15,7 +15,7 @@ from ...host import safety, versions
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding
 from ...host.interruption import RunEnded, require_active_run
-from .. import connection, source, topology, write_block
+from .. import clocks, connection, source, topology, write_block
 from ..connection import ErrorReply
 from ..runtime import require_writable_config
 from ..sentinel.conf import version_logs_passwords
@@ -87,6 +87,8 @@ def _observe(servers: Servers, view: topology.View) -> PromotionState:
             found, info.get_text("maxmemory_policy"), info.get_int("repl_backlog_size"), source.measure_data(info)
         ),
         sentinels=[node for node in servers.spec.deployment.sentinels if _is_configurable(servers, node)],
+        clock=clocks.read_offset(servers.follower),
+        source_clock=None if found.problem else clocks.read_offset(servers.source),
     )
 
 

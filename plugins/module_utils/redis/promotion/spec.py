@@ -7,6 +7,7 @@ from typing import Annotated
 
 from ...host.records import OPAQUE, Secret
 from ..backups import Baseline
+from ..clocks import Offset
 from ..source_spec import Source, SourceState
 from ..topology import Deployment, Node, NodeState, View
 
@@ -50,6 +51,9 @@ class PromotionState:
     needed_bytes: int = 0
     # The Sentinels that can be configured from this host. The tasks after the promotion configure the others.
     sentinels: list[Node] = field(default_factory=list)
+    # The clocks of the follower and the source, if known.
+    clock: Offset | None = None
+    source_clock: Offset | None = None
 
     @property
     def node(self) -> NodeState:

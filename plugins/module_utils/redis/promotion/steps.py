@@ -12,7 +12,7 @@ from ...host.findings import Finding
 from ...host.formatting import format_size
 from ...host.quoting import format_extra_variable
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
-from .. import connection, source, topology, write_block
+from .. import connection, source, successor, topology, write_block
 from ..backups import Baseline
 from ..connection import Client
 from ..write_block import Block
@@ -162,6 +162,8 @@ class Promote(PromotionStep):
                 "Allow its user CLIENT PAUSE (Redis 6.2 or later) and CONFIG, or stop all its writers first.",
                 name,
             )
+        reference = {str(spec.source): state.source_clock}
+        yield from successor.find_clock_obstacle(self.host, state.clock, reference, not state.source.problem)
         if 0 < state.maxmemory < state.needed_bytes:
             yield Risk(
                 "REDIS_SOURCE_TOO_LARGE",

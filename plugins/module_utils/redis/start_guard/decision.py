@@ -7,6 +7,7 @@ import enum
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from ...host.formatting import format_duration
 from .. import data_sets, write_block
 from ..data_sets import DataSet, Newest
 from ..write_block import Block
@@ -43,6 +44,8 @@ class Peer:
     min_replicas: int = 0
     # seconds since it started, if Sentinel cannot promote it yet; see candidacy.py
     suspended_for: int | None = None
+    # seconds by which its clock is ahead of this machine's, if it has keys that would then expire early
+    clock_lead: float = 0
 
 
 @dataclass(frozen=True)
@@ -163,7 +166,15 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
         f"The replica {newest} has newer data ({followers[newest]}) than the files on this host ({situation.data})."
     )
     [replica] = [peer for peer in situation.peers if peer.host == newest]
-    return _decide_whether_to_wait_for_failover(situation, replica, reason)
+    decision = _decide_whether_to_wait_for_failover(situation, replica, reason)
+    if decision.action is Action.RECOVER and replica.clock_lead > 0:
+        # A download promotes the replica too.
+        reason += (
+            f" Its clock is {format_duration(replica.clock_lead)} ahead of this machine's, so recovering that data "
+            "would delete keys before they expire. Correct the wrong clock."
+        )
+        return Decision(Action.BLOCK, reason=reason)
+    return decision
 
 
 def _decide_whether_to_wait_for_failover(situation: Situation, replica: Peer, reason: str) -> Decision:

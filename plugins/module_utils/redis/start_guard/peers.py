@@ -13,7 +13,7 @@ from typing import IO
 
 from ...host import fs
 from ...host.endpoint import Endpoint
-from .. import data_files, data_sets, topology
+from .. import clocks, data_files, data_sets, topology
 from ..cluster.nodes import NodeEntry, NodeTable, parse_cluster_nodes
 from ..connection import Client, Connection, ErrorReply, RedisError, parse_pairs
 from ..data_files import Settings
@@ -42,6 +42,7 @@ class _Reply:
     # The IDs of the nodes that it lists with slots. Only these vote in a failover.
     voters: frozenset[str] = frozenset()
     min_replicas: int = 0
+    clock_lead: float = 0
 
 
 class Peers:
@@ -92,6 +93,9 @@ class Peers:
                     reply = replace(
                         reply, save=parse_pairs(client.execute_command("CONFIG", "GET", "save")).get("save")
                     )
+                    if reply.info.expiring_keys:
+                        lead = clocks.compute_lead(clocks.read_offset(client), clocks.Offset())
+                        reply = replace(reply, clock_lead=lead)
                     if self.is_cluster:
                         table = parse_cluster_nodes(client.execute_command("CLUSTER", "NODES").splitlines())
                         voters = frozenset(name for name, node in table.entries.items() if node.slots)
@@ -112,7 +116,9 @@ class Peers:
             is_upstream = self._has_endpoint(host, self.settings["replicaof"])
             linked_to = (state.upstream or "") if state.is_link_up else ""
             suspended_for = state.uptime if state.is_suspended else None
-            peer = Peer(host, data, is_primary, is_loading, is_follower, is_upstream, linked_to)
+            peer = Peer(
+                host, data, is_primary, is_loading, is_follower, is_upstream, linked_to, clock_lead=reply.clock_lead
+            )
             return replace(peer, min_replicas=reply.min_replicas, suspended_for=suspended_for)
         shard = self.myself.primary_id or self.node_id
         endpoints = [node.endpoint for name, node in self.nodes.items() if shard in (name, node.primary_id)]
@@ -134,6 +140,7 @@ class Peers:
             is_upstream=is_primary,
             has_voters=2 * len(reply.voters & running) > len(reply.voters),
             is_election_overdue=1000 * (data.age or 0) > ELECTION_TIMEOUTS * node_timeout_ms,
+            clock_lead=reply.clock_lead,
         )
 
     def _has_endpoint(self, host: str, endpoint: str) -> bool:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import collections
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from ....module_utils.host.quoting import format_extra_variable
-from ....module_utils.redis import successor, topology
+from ....module_utils.redis import clocks, successor, topology
 from ....module_utils.redis.cluster.observe import use_inventory_endpoints_in_cluster_state
 from ...redis.deployments import Deployment
 from ..diagnosis import Diagnosis, DoctorFinding, Part
@@ -64,6 +65,8 @@ def _describe_replica(case: Diagnosis, host: str) -> successor.Server | None:
     if not state or not state.later or state.later.is_loading:
         return None
     limits = successor.parse_write_limits(state.later, state.config)
+    if clock := case.get_evidence(host).clock:
+        limits = replace(limits, clock=clocks.Offset(clock.least, clock.most))
     return successor.Server(host, topology.parse_node_state(state.later), limits, state.later.is_link_up)
 
 
