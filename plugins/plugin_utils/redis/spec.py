@@ -374,7 +374,7 @@ class Instance(Host):
         declared = {name: value for values in self.layers.values() for name, value in values.items()}
         scaled = buffers.derive_defaults(declared.get("maxmemory")) if self.mode.linked else {}
         if self.mode.has_sentinels:
-            scaled |= isolation.derive_defaults(self.monitor_settings["down-after-milliseconds"])
+            scaled = {**scaled, **isolation.derive_defaults(self.monitor_settings["down-after-milliseconds"])}
         return {**schema.get_baseline(self.mode.name), **scaled, **self.baseline_overrides, **declared}
 
     @property
