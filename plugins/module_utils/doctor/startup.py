@@ -9,9 +9,12 @@ from dataclasses import dataclass
 from ..citus.server import startup as citus_startup
 from ..host import files, fs, systemd
 from ..host.findings import Finding
-from ..redis import configuration, data_files, loading
+from ..redis import configuration, loading
 from ..redis import startup as redis_startup
 from .spec import RedisServer
+
+# Larger data files get a quick check unless there is a sign of damage, so that the inspection ends within its timeout.
+READ_LIMIT_BYTES = 256 << 20
 
 
 def find_redis_obstacles(unit: str, conf: str, is_sentinel: bool) -> list[Finding]:
@@ -43,12 +46,12 @@ def find_data_problem(server: RedisServer) -> DataProblem | None:
     with contextlib.suppress(OSError, configuration.IncludeUnreadable):
         settings = {**configuration.read_settings(server.conf), "dir": server.directory}
         log = loading.read_log(server.log) if server.log else systemd.read_journal_tail(server.unit)
-        limit = math.inf if loading.is_suspicious(log) else data_files.LOAD_LIMIT_BYTES
+        limit = math.inf if loading.is_suspicious(log) else READ_LIMIT_BYTES
         found = loading.check_mount(server.directory, files.HEADER_MARKER in fs.read_text_or_empty(server.conf))
         if systemd.read_unit_state(server.unit).pid:
             has_aof = settings["appendonly"] == "yes"
             found = found or loading.Survey(loading.check_running_aof(settings, limit) if has_aof else None)
-        found = found or loading.survey_files(settings, log)
+        found = found or loading.survey_files(settings, log, server.unit, limit)
         if found.problem:
             return DataProblem(found.problem, found.loss, found.alternative, found.is_blocked, found.is_ambiguous)
     return None

@@ -132,11 +132,10 @@ def inspect_rdb_and_aof_files(settings: Settings, count_keys: bool = False) -> D
 
 
 def inspect_segments(settings: Settings, segments: Sequence[Segment]) -> DataFiles:
-    """Like inspect_rdb_and_aof_files() with `count_keys`, for an AOF with this content. Its age is that of its base."""
+    """Like inspect_rdb_and_aof_files() with `count_keys`, for an AOF with this content."""
     if not segments:
         return DataFiles(free_bytes=fs.read_free_bytes(get_path(settings)))
-    with fs.as_user(get_data_user(settings)):
-        header = _read_rdb_header(segments[0].path)
+    header = read_header(settings, segments[0].path)
     found = DataFiles(
         loads="aof",
         bytes=sum(each.end - each.start for each in segments),
@@ -145,7 +144,6 @@ def inspect_segments(settings: Settings, segments: Sequence[Segment]) -> DataFil
         keys=header.keys,
         databases=header.databases,
         memory_bytes=header.memory_bytes,
-        age_seconds=int(time.time()) - header.created,
         free_bytes=fs.read_free_bytes(get_path(settings)),
     )
     is_small = found.bytes <= LOAD_LIMIT_BYTES
@@ -241,6 +239,20 @@ def describe_data_size(data: DataFiles) -> str:
     return f"{format_size(data.bytes)} of data" + (f" (about {data.keys} keys)" if data.keys else "")
 
 
+def open_file(settings: Settings, path: str, mode: str = "rb") -> typing.IO[bytes]:
+    """Open a data file with the permissions of its user. Raises PermissionError with that path."""
+    with fs.as_user(get_data_user(settings)):
+        try:
+            return fs.open(path, mode)
+        except (PermissionError, fs.UnsafePath) as error:
+            raise PermissionError(None, str(error), path) from error
+
+
+def read_header(settings: Settings, path: str) -> RdbHeader:
+    with fs.as_user(get_data_user(settings)):
+        return _read_rdb_header(path)
+
+
 def _read_rdb_header(path: str) -> RdbHeader:
     """Parse the header of an RDB file as far as it is readable. The layout is that of rdbSaveRio() in src/rdb.c."""
     header = RdbHeader()
@@ -293,20 +305,26 @@ def _read_rdb_string(file: typing.IO[bytes]) -> str:
     return ""
 
 
-def _load_in_temporary_server(
-    settings: Settings, paths: Collection[str], segments: Sequence[Segment] = ()
-) -> Info | None:
-    """Load a copy of the data files or segments in a temporary server and return its INFO, or None if loading fails.
+def list_loading_directives(debug_name: str = "") -> list[temporary_server.Directive]:
+    """Return the directives of a temporary server that loads data files. `debug_name` is a secret name for DEBUG.
 
-    The server has only the packaged modules, because `settings` may come from a file that the service user can write.
+    The server has only the packaged modules, because the settings may come from a file that the service user can write.
     """
-    errors = (OSError, temporary_server.Exited, sandbox.Unavailable, fs.UnsafePath)
-    user, is_aof = get_data_user(settings), settings.get("appendonly") == "yes"
-    lines = [
-        *temporary_server.DATA_DIRECTIVES,
+    debug = ("rename-command", "DEBUG")
+    return [
+        *((*debug, debug_name) if each[:2] == debug else each for each in temporary_server.DATA_DIRECTIVES),
         ("databases", "1024"),
         *(("loadmodule", path) for path in modules.list_packaged()),
     ]
+
+
+def _load_in_temporary_server(
+    settings: Settings, paths: Collection[str], segments: Sequence[Segment] = ()
+) -> Info | None:
+    """Load a copy of the data files or segments in a temporary server and return its INFO, or None if loading fails."""
+    errors = (OSError, temporary_server.Exited, sandbox.Unavailable, fs.UnsafePath)
+    user, is_aof = get_data_user(settings), settings.get("appendonly") == "yes"
+    lines = list_loading_directives()
     name = os.path.basename(get_path(settings, "appendfilename" if is_aof else "dbfilename"))
     lines += [("appendonly", "yes"), ("appendfilename", name)] if is_aof else [("dbfilename", name)]
     subdirectory = DEFAULTS["appenddirname"] if any(path.endswith(".manifest") for path in paths) and is_aof else ""

@@ -1,7 +1,6 @@
 """Compare the files that Redis would load with all data files of its machine, and select the copy that loses least.
 
-Runs, planned restarts and the doctor all use survey_files(). The layout of an AOF and the conditions under which it
-loads are those of aofLoadManifestFromDisk() and loadAppendOnlyFiles() in the server's src/aof.c.
+Runs, planned restarts and the doctor all use survey_files().
 """
 
 from __future__ import annotations
@@ -11,34 +10,39 @@ import math
 import os
 import re
 import stat
-import typing
+import time
 from dataclasses import dataclass, field, replace
 
-from ..host import fs, logs, sandbox
+from ..host import fs, logs
 from ..host.findings import Finding
-from ..host.formatting import format_size
 from ..host.quoting import quote_shell
-from . import data_files, flavors, runtime
+from . import aof, copies, data_files, flavors, runtime
+from .aof import Aof
 from .connection import Client, parse_pairs
+from .copies import Comparison, Verdict
 from .data_files import LOAD_LIMIT_BYTES, DataFiles, Segment, Settings
 from .info import Info
 
-CHECK_RDB = flavors.LOCAL.format_program_path("check-rdb")
 FSTAB, MOUNTS = "/etc/fstab", "/proc/self/mounts"
 LOG_BYTES = 32 << 10
-# Files that change within this time were handled together, as by `chown -R`.
-COPY_SECONDS = 1
 # Log messages after which the files may not load. After a short write, Redis 7.0 to 8.0 leave zero bytes in the AOF.
 _SUSPICIOUS = re.compile(
     "reading the append only file|writing to the AOF|AOF write error|Short read or OOM|Internal error in RDB reading"
     "|Wrong RDB checksum|Wrong signature"
 )
+_FAILED_WRITE = re.compile("writing to the AOF|AOF write error")
 _SOUND = re.compile("eady to accept connections|AOF rewrite finished successfully")
-_MANIFEST_LINE = re.compile(r'file "?([^"/]+?)"? seq \d+ type ([bhi])\b.*')
-_LENGTH = re.compile(rb"(\d{1,18})\r\n")
-_RDB_SIGNATURES = (b"REDIS", b"VALKEY")
-# An RDB file ends with this opcode and a checksum of 8 bytes.
-_RDB_END = b"\xff"
+_SNAPSHOT_HAS_MORE = (Verdict.NEWER, Verdict.HAS_OTHER_WRITES)
+_VERDICTS = {
+    Verdict.OLDER: "It is older than the AOF's last rewrite, so the AOF has all of its writes.",
+    Verdict.SAME: "It has the same keys and values as the intact part of the AOF.",
+    Verdict.NEWER: "It was saved or put in place after the last write to the remaining AOF.",
+    Verdict.HAS_OTHER_WRITES: "It has writes that the intact part of the AOF lacks, and the AOF may have later ones.",
+    Verdict.EXPLAINED: "No write was found that only the snapshot has, but Cistern cannot know whether it has later "
+    "values of the keys that the AOF writes.",
+    Verdict.UNKNOWN: "Cistern cannot know which copy lacks less, because no temporary server could load them. That "
+    "needs twice their size in free memory and temporary disk space, and no custom module.",
+}
 
 
 @dataclass(frozen=True)
@@ -46,7 +50,7 @@ class Survey:
     """The result of survey_files(). Without a `problem`, a plain start loads the newest intact copy."""
 
     problem: Finding | None = None
-    # What the selected copy lacks, as a sentence, or "" if it lacks nothing. A loss needs a confirmation.
+    # What each copy lacks, as sentences, or "" if the selected one lacks nothing. A loss needs a confirmation.
     loss: str = ""
     # The other choice, as a sentence.
     alternative: str = ""
@@ -61,26 +65,17 @@ class Survey:
     data: DataFiles | None = None
 
 
-@dataclass(frozen=True)
-class _Aof:
-    # The readable commands in the order of their replay, after the RDB data that they may start with.
-    segments: list[Segment] = field(default_factory=list)
-    # The reasons why Redis would not load all of them.
-    defects: list[str] = field(default_factory=list)
-    # Whether the segments are known to lack writes.
-    is_partial: bool = False
-    # Whether it ends within a command, and whether any command follows the base file.
-    is_cut: bool = False
-    has_commands: bool = False
+def survey_files(settings: Settings, log: str = "", unit: str = "", limit: float = math.inf) -> Survey:
+    """Survey the data files of a stopped server. `log` is the end of its log, and `unit` its systemd unit.
 
-
-def survey_files(settings: Settings, log: str = "") -> Survey:
-    """Survey the data files of a stopped server. `log` is the end of its log.
-
-    Call check_mount() first. Files above LOAD_LIMIT_BYTES are read completely only if the log suggests damage.
+    Call check_mount() first. Files above `limit` bytes are read completely only if a quick check finds a problem.
     """
     try:
-        found = _compare_copies(select_format(settings), is_thorough=is_suspicious(log))
+        found = _compare_copies(select_format(settings), log, unit, limit)
+        if found.problem and any(
+            each.st_size > limit for files in data_files.list_files(settings) for each in files.values()
+        ):
+            return survey_files(settings, log, unit)
         cluster_config = _find_damaged_cluster_config(settings)
     except PermissionError as error:
         problem = f"the user {flavors.USER} cannot use {error.filename}"
@@ -138,11 +133,13 @@ def select_format(settings: Settings) -> dict[str, str]:
 
     redis.conf can be wrong after CONFIG SET or a manual edit.
     """
-    rdb, aof = map(_get_last_write, data_files.list_files(settings))
+    saved, appended = map(_get_last_write, data_files.list_files(settings))
     with_aof = {**settings, "appendonly": "yes"}
-    if aof > rdb and (settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data):
+    if appended > saved and (
+        settings == with_aof or data_files.inspect_rdb_and_aof_files(with_aof, count_keys=True).has_data
+    ):
         return with_aof
-    return {**settings, "appendonly": "no"} if rdb and not aof else {**settings}
+    return {**settings, "appendonly": "no"} if saved and not appended else {**settings}
 
 
 def read_log(path: str) -> str:
@@ -162,235 +159,112 @@ def _get_last_write(files: dict[str, os.stat_result]) -> float:
     return max((found.st_mtime for found in files.values()), default=0)
 
 
-def _get_last_change(files: dict[str, os.stat_result]) -> float:
-    return max((found.st_ctime for found in files.values()), default=0)
-
-
-def _compare_copies(settings: Settings, is_thorough: bool) -> Survey:
+def _compare_copies(settings: Settings, log: str, unit: str, limit: float) -> Survey:
     rdb_files, aof_files = data_files.list_files(settings)
     dump = data_files.get_path(settings, "dbfilename")
-    limit = math.inf if is_thorough else LOAD_LIMIT_BYTES
-    if not _uses_aof(settings) and (not rdb_files or _find_rdb_end(settings, dump, limit)):
+    if not _uses_aof(settings) and (not rdb_files or aof.find_rdb_end(settings, dump, limit)):
         # Redis parses the manifest even with appendonly off.
-        if _read_manifest(settings) != []:
+        if aof.read_manifest(settings) != []:
             return Survey()
         return Survey(Finding("REDIS_DATA_CORRUPT", "the manifest of an unused AOF is invalid"), unusable=[*aof_files])
-    aof = _read_aof(settings, limit) if aof_files else _Aof()
-    is_sound = _uses_aof(settings) and not aof.defects
-    has_snapshot = bool(rdb_files) and _uses_aof(settings) and bool(_find_rdb_end(settings, dump, limit))
-    if is_sound and not has_snapshot:
+    intact = aof.read(settings, limit)
+    if not _uses_aof(settings):
+        intact = replace(
+            intact, defects=[f"{dump} is damaged"], lacks=[*intact.lacks, "the writes since it was in use"]
+        )
+    elif intact.has_gaps and not _FAILED_WRITE.search(log):
+        intact = replace(intact, lacks=[*intact.lacks, "any writes that the zero bytes have replaced"])
+    if intact.ends_in_transaction:
+        # Redis 7.0 removes only an unfinished command. Later writes then belong to the transaction, and never load.
+        intact = replace(intact, defects=[*intact.defects, "the AOF ends within a transaction"])
+    has_snapshot = rdb_files and _uses_aof(settings) and aof.find_rdb_end(settings, dump, limit)
+    # An empty snapshot matters only as the result of deletions behind the damage.
+    is_relevant = has_snapshot and (intact.ends_early or not data_files.read_header(settings, dump).is_empty)
+    found = copies.compare(settings, intact, log, limit) if is_relevant else None
+    if found and intact.is_cut and not intact.lacks and found.verdict in _SNAPSHOT_HAS_MORE:
+        intact = replace(intact, defects=intact.defects or ["the AOF is cut off"], lacks=["the writes after the cut"])
+    if intact.defects:
+        return _plan_repair(settings, intact, found, unit)
+    if not found:
         return Survey()
-    snapshot = data_files.inspect_rdb_and_aof_files({**settings, "appendonly": "no"}, has_snapshot)
-    replayed = data_files.inspect_segments(settings, aof.segments)
-    is_later = _get_last_write(rdb_files) >= _get_last_write(aof_files)
-    # `cp -p` and rsync keep the modification time of a snapshot that the operator copies in, but not its change time.
-    is_copied_in = _get_last_change(rdb_files) > _get_last_change(aof_files) + COPY_SECONDS
-    disagrees = has_snapshot and _contradicts(snapshot, replayed, aof, is_later or is_copied_in)
-    if is_sound:
-        # An older snapshot with more keys is normal after deletions, but the next save would replace it.
-        is_larger = replayed.exact and _count(snapshot) > _count(replayed)
-        return _describe_disagreement(settings, snapshot, replayed) if disagrees else Survey(is_ambiguous=is_larger)
-    defects = aof.defects if _uses_aof(settings) else [f"{dump} is damaged"]
-    found = Survey(
-        Finding("REDIS_DATA_CORRUPT", f"Redis cannot load all of its data: {'; '.join(defects)}"),
+    if found.verdict in _SNAPSHOT_HAS_MORE or (found.verdict is Verdict.UNKNOWN and found.may_be_later):
+        return _describe_ignored_snapshot(settings, found, unit)
+    # The next save would replace a snapshot that may have writes from behind the cut.
+    return Survey(is_ambiguous=intact.is_cut and found.verdict in (Verdict.EXPLAINED, Verdict.UNKNOWN))
+
+
+def _plan_repair(settings: Settings, intact: Aof, found: Comparison | None, unit: str) -> Survey:
+    """Select the copy that replaces an AOF with defects. `found` is None without a usable snapshot."""
+    rdb_files, aof_files = data_files.list_files(settings)
+    dump = data_files.get_path(settings, "dbfilename")
+    survey = Survey(
+        Finding("REDIS_DATA_CORRUPT", f"Redis cannot load all of its data: {'; '.join(intact.defects)}"),
         alternative="To use other files, put them in place and rerun. See docs/recovery/redis-data-files.md.",
-        unusable=[*aof_files, *([] if has_snapshot else rdb_files)],
-        segments=aof.segments,
-        data=replayed,
+        unusable=[*aof_files, *([] if found else rdb_files)],
     )
-    if _uses_aof(settings) and not aof.is_partial and not disagrees:
-        return found
-    amounts = f"the readable part of the AOF has {data_files.describe_data_size(replayed)}"
-    if has_snapshot and (is_later or _count(snapshot) > _count(replayed) or not replayed.exact):
-        lag = int(_get_last_write(aof_files) - _get_last_write(rdb_files))
-        loss = f"It lacks the writes of the last {lag} s, if any" if lag > 0 else "It is newer than the remaining AOF"
-        loss = f"The best copy is {dump}, with {data_files.describe_data_size(snapshot)}; {amounts}. {loss}."
+    lacks = ["all data from before its last rewrite"] * intact.has_lost_base + intact.lacks
+    of_aof = f"The AOF lacks {', and '.join(lacks)}." if lacks else "The AOF has no damaged command."
+    if found and _prefers_snapshot(intact, found):
         segments = [Segment(dump, 0, rdb_files[dump].st_size)]
-        return replace(found, loss=loss, segments=segments, data=replace(snapshot, loads="aof", replication_id=None))
-    if not aof.segments:
-        return replace(found, loss="No intact copy remains, so the server would start empty.")
-    skipped = sum(each.st_size for path, each in aof_files.items() if not path.endswith(".manifest")) - replayed.bytes
-    others = f", and {dump} has {data_files.describe_data_size(snapshot)}" if has_snapshot else ""
-    lacks = f"It lacks {format_size(max(0, skipped))} of the remaining files, and any missing file"
-    return replace(found, loss=f"The best copy is the AOF: {amounts}{others}. {lacks}.")
+        loss = f"{of_aof} {_describe_snapshot(dump, found)} A confirmed run uses the snapshot."
+        survey = replace(survey, loss=loss, segments=segments, data=data_files.inspect_segments(settings, segments))
+        return _offer_other_copy(survey, "the AOF", dump, unit) if intact.segments else survey
+    survey = replace(survey, segments=intact.segments, data=data_files.inspect_segments(settings, intact.segments))
+    if not found:
+        loss = f"{of_aof} There is no intact snapshot with data." if lacks else ""
+        return replace(
+            survey, loss=loss if intact.segments else "No intact copy remains, so the server would start empty."
+        )
+    if not lacks and found.verdict not in _SNAPSHOT_HAS_MORE:
+        return survey
+    survey = replace(survey, loss=f"{of_aof} {_describe_snapshot(dump, found)} A confirmed run uses the AOF.")
+    return _offer_other_copy(survey, "the snapshot", _get_aof_entry(settings), unit)
 
 
-def _count(data: DataFiles) -> int:
-    return data.keys + data.expired
+def _prefers_snapshot(intact: Aof, found: Comparison) -> bool:
+    if found.verdict is Verdict.HAS_OTHER_WRITES:
+        # An AOF that continues to its last write has everything after the snapshot, apart from its gaps.
+        return (
+            intact.has_lost_base or intact.ends_early or (intact.is_cut and not intact.has_gaps) or not intact.commands
+        )
+    if found.verdict is Verdict.UNKNOWN:
+        return found.is_later or not intact.commands
+    return found.verdict is Verdict.NEWER
 
 
-def _contradicts(snapshot: DataFiles, replayed: DataFiles, aof: _Aof, is_later: bool) -> bool:
-    """Whether a snapshot has data that the AOF should have too. An older one may simply have keys that were deleted."""
-    if not (snapshot.has_data and replayed.exact):
-        return False
-    if not snapshot.exact:
-        return snapshot.keys > 2 * _count(replayed) and (is_later or not aof.has_commands)
-    if is_later:
-        return _count(snapshot) != _count(replayed)
-    is_after_base = snapshot.age_seconds <= replayed.age_seconds or not replayed.has_data
-    return _count(snapshot) > _count(replayed) and is_after_base and (aof.is_cut or not aof.has_commands)
+def _describe_snapshot(dump: str, found: Comparison) -> str:
+    created = time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(min(max(0, found.created), 1 << 33)))
+    return f"{dump} lacks any write after {created}. {_VERDICTS[found.verdict]}"
 
 
-def _describe_disagreement(settings: Settings, snapshot: DataFiles, replayed: DataFiles) -> Survey:
-    dump, (_rdb, aof) = data_files.get_path(settings, "dbfilename"), data_files.list_files(settings)
-    single = data_files.get_path(settings, "appendfilename")
-    entry = single if single in aof else data_files.get_path(settings, "appenddirname")
-    move = quote_shell("runuser", "-u", flavors.USER, "--", "mv", "--backup=numbered", "-T", entry, f"{entry}.unused")
-    problem = (
-        f"{dump} has {data_files.describe_data_size(snapshot)}, but Redis would load only the AOF, which has "
-        f"{data_files.describe_data_size(replayed)}"
-    )
-    return Survey(
-        Finding("REDIS_DATA_IGNORED", problem, values={"move": move}),
-        loss="Starting with the AOF gives up the snapshot's data.",
-        alternative=f"To load the snapshot instead, run `{move}` and rerun.",
+def _describe_ignored_snapshot(settings: Settings, found: Comparison, unit: str) -> Survey:
+    dump = data_files.get_path(settings, "dbfilename")
+    verb = "may have" if found.verdict is Verdict.UNKNOWN else "has"
+    survey = Survey(
+        Finding("REDIS_DATA_IGNORED", f"{dump} {verb} other data than the AOF, but Redis would load only the AOF"),
+        loss=f"{_describe_snapshot(dump, found)} A confirmed run uses the AOF, which gives up the snapshot's data.",
         is_ambiguous=True,
     )
+    return _offer_other_copy(survey, "the snapshot", _get_aof_entry(settings), unit)
+
+
+def _get_aof_entry(settings: Settings) -> str:
+    """Return the path of a single-file AOF, or else of the AOF's directory."""
+    single = data_files.get_path(settings, "appendfilename")
+    return single if single in data_files.list_files(settings)[1] else data_files.get_path(settings, "appenddirname")
+
+
+def _offer_other_copy(survey: Survey, name: str, selected: str, unit: str) -> Survey:
+    """Add the command that makes the other copy the only one, by renaming the path `selected`."""
+    move = quote_shell(
+        "runuser", "-u", flavors.USER, "--", "mv", "--backup=numbered", "-T", selected, f"{selected}.unused"
+    )
+    # systemd keeps restarting a server that has failed.
+    command = f"{quote_shell('systemctl', 'stop', unit)} && {move}" if unit else move
+    return replace(survey, alternative=f"To use {name} instead, run `{command}` as root on that host, and rerun.")
 
 
 # -- The files
-
-
-def _open(settings: Settings, path: str, mode: str = "rb") -> typing.IO[bytes]:
-    with fs.as_user(data_files.get_data_user(settings)):
-        try:
-            return fs.open(path, mode)
-        except (PermissionError, fs.UnsafePath) as error:
-            raise PermissionError(None, str(error), path) from error
-
-
-def _find_rdb_end(settings: Settings, path: str, limit: float) -> int:
-    """Return the offset after the RDB data that a file starts with, or 0 if that is damaged.
-
-    Above `limit` bytes, only the last bytes are checked. A format that the installed version cannot read is no damage.
-    """
-    with _open(settings, path) as file:
-        size = os.fstat(file.fileno()).st_size
-        if size < 18 or not file.read(6).startswith(_RDB_SIGNATURES):
-            return 0
-        file.seek(-9, os.SEEK_END)
-        if size > limit:
-            return size if file.read(1) == _RDB_END or not path.endswith(".rdb") else 0
-    with contextlib.suppress(sandbox.Unavailable):
-        done = sandbox.run([CHECK_RDB, path], data_files.get_data_user(settings), limits=sandbox.Limits(seconds=0))
-        if "RDB ERROR DETECTED" in done.stdout and "handle RDB format version" not in done.stdout:
-            return 0
-        if ends := re.findall(
-            r"\[offset (\d+)\] (?:Checksum OK|RDB file was saved with checksum disabled)", done.stdout
-        ):
-            return int(ends[-1])
-    return size
-
-
-def _read_manifest(settings: Settings) -> list[str] | None:
-    """Return the paths of the AOF's parts, in the order of their replay; [] if the manifest is invalid, or None."""
-    path = data_files.get_path(settings, "appenddirname", "appendfilename") + ".manifest"
-    if not fs.exists(path):
-        return None
-    with _open(settings, path) as file:
-        *lines, rest = file.read(1 << 20).decode(errors="replace").split("\n")
-    rows = [_MANIFEST_LINE.fullmatch(line) for line in lines if not line.startswith("#")]
-    if rest or not all(rows):
-        return []
-    return [os.path.join(os.path.dirname(path), row[1]) for kind in "bi" for row in rows if row and row[2] == kind]
-
-
-def _guess_parts(settings: Settings, files: dict[str, os.stat_result]) -> tuple[list[str], list[str]]:
-    """Return (the newest base file, if any; the incremental files in their order), judging by the names."""
-
-    def select(pattern: str) -> list[str]:
-        name = re.escape(os.path.basename(data_files.get_path(settings, "appendfilename")))
-        found = {path: match for path in files if (match := re.fullmatch(name + pattern, os.path.basename(path)))}
-        return sorted(found, key=lambda path: int(found[path][1] or 0))
-
-    # Redis adopts a single-file AOF as the base file, under its own name.
-    bases, increments = select(r"(?:\.(\d+)\.base\.(?:rdb|aof))?"), select(r"\.(\d+)\.incr\.aof")
-    # Until they are deleted, the files from before a rewrite lie beside the new ones. Only the last increment is new.
-    return bases[-1:], increments[-1:] if len(bases) > 1 else increments
-
-
-def _read_aof(settings: Settings, limit: float) -> _Aof:
-    """Read the AOF up to its first damage. The commands of a file above `limit` bytes are not parsed."""
-    files, listed = data_files.list_files(settings)[1], _read_manifest(settings)
-    base, increments = _guess_parts(settings, files)
-    is_single = [*files] == [data_files.get_path(settings, "appendfilename")]
-    aof = _Aof()
-    last = increments[-1] if increments and files[increments[-1]].st_size else None
-    if is_single:
-        listed = base
-    elif not listed or (last and last not in listed):
-        name = os.path.basename(data_files.get_path(settings, "appendfilename"))
-        state = "missing" if listed is None else "incomplete"
-        aof = _Aof(defects=[f"{name}.manifest is {state}"], is_partial=not base or not increments)
-        listed = base + increments
-    for path in listed:
-        is_base = ".incr." not in os.path.basename(path)
-        part = _read_part(settings, path, limit, path == listed[-1]) if path in files else None
-        part = part or _Aof(defects=[f"{os.path.basename(path)} is missing"], is_partial=True)
-        aof = _Aof(
-            segments=aof.segments + part.segments,
-            defects=aof.defects + part.defects,
-            is_partial=aof.is_partial or part.is_partial,
-            is_cut=part.is_cut,
-            has_commands=aof.has_commands or (part.has_commands and (is_single or not is_base)),
-        )
-        # Without the base file, the commands still restore the keys that they have written.
-        if part.is_partial and (part.segments or not is_base):
-            break
-    return aof
-
-
-def _read_part(settings: Settings, path: str, limit: float, is_last: bool) -> _Aof:
-    name = os.path.basename(path)
-    # Redis appends to the last file.
-    with _open(settings, path, "r+b" if is_last and ".base." not in name else "rb") as file:
-        size, start = os.fstat(file.fileno()).st_size, 0
-        if file.read(6).startswith(_RDB_SIGNATURES) or name.endswith(".rdb"):
-            start = _find_rdb_end(settings, path, limit)
-            if not start:
-                return _Aof(defects=[f"{name} is damaged"], is_partial=True)
-        ranges, end = ([(0, size)], size) if size > limit else _find_commands(file, start, size)
-        is_cut = file.tell() >= size > end
-    aof = _Aof([Segment(path, *each) for each in ranges if each[0] < each[1]], is_cut=is_cut, has_commands=size > start)
-    if len(ranges) > 1:
-        aof = replace(aof, defects=[f"{name} has zero bytes between its commands, as after a full disk"])
-    if end < size and not (is_cut and is_last and settings.get("aof-load-truncated") != "no"):
-        return replace(aof, defects=[*aof.defects, f"{name} is damaged after byte {end} of {size}"], is_partial=True)
-    return aof
-
-
-def _find_commands(file: typing.IO[bytes], position: int, size: int) -> tuple[list[tuple[int, int]], int]:
-    """Parse from `position` up to the first invalid command. Return (the valid ranges of the file, where they end).
-
-    Zero bytes between two commands separate two ranges.
-    """
-    ranges, start = [], 0
-    file.seek(position)
-    while position < size:
-        first = file.read(1)
-        if first == b"\0":
-            ranges.append((start, position))
-            while (block := file.read(1 << 16)) and not (rest := block.lstrip(b"\0")):
-                pass
-            start = file.seek(-len(rest) if block else 0, os.SEEK_CUR)
-        elif not (file.readline(1024).endswith(b"\n") if first == b"#" else first == b"*" and _skip_arguments(file)):
-            break
-        position = file.tell()
-    return [*ranges, (start, position)], position
-
-
-def _skip_arguments(file: typing.IO[bytes]) -> bool:
-    """Read a RESP array of bulk strings, after its first byte. Return whether it is complete."""
-    if not (count := _LENGTH.fullmatch(file.readline(20))):
-        return False
-    for _index in range(int(count[1])):
-        line = file.readline(21)
-        if line[:1] != b"$" or not (length := _LENGTH.fullmatch(line, 1)):
-            return False
-        file.seek(min(int(length[1]), 1 << 40), os.SEEK_CUR)
-        if file.read(2) != b"\r\n":
-            return False
-    return True
 
 
 def _find_damaged_cluster_config(settings: Settings) -> str:
@@ -398,7 +272,7 @@ def _find_damaged_cluster_config(settings: Settings) -> str:
     path = os.path.join(data_files.get_path(settings), settings.get("cluster-config-file") or "nodes.conf")
     if settings.get("cluster-enabled") != "yes" or not fs.exists(path):
         return ""
-    with _open(settings, path, "r+b") as file:
+    with data_files.open_file(settings, path, "r+b") as file:
         text = file.read(1 << 24)
     # clusterSaveConfig() in src/cluster.c writes the line `vars` last.
     is_complete = b"myself" in text and re.search(rb"\nvars currentEpoch \d+ lastVoteEpoch \d+\s*$", text)
@@ -451,7 +325,7 @@ def check_running_aof(settings: Settings, limit: float) -> Finding | None:
         # Parsing so many commands would take longer than a rewrite.
         if limit == math.inf and sum(files[path].st_size for path in files if path.endswith(".aof")) > LOAD_LIMIT_BYTES:
             return Finding("REDIS_AOF_DAMAGED", "the AOF may be damaged, and has too many commands to check")
-        defects = _read_aof(settings, limit).defects if files else ["its files are missing"]
+        defects = aof.read(settings, limit).defects if files else ["its files are missing"]
         if defects and files.keys() == data_files.list_files(settings)[1].keys():
             return Finding("REDIS_AOF_DAMAGED", f"the next start could not load the AOF: {'; '.join(defects)}")
     return None

@@ -4,10 +4,11 @@ import shutil
 
 import pytest
 import redis
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import wait_for_keys, write_keys
+from local_keys import wait_for_keys
 from messages import Message, extract_codes, extract_messages, raises
 from waiting import wait_for
 
@@ -21,28 +22,33 @@ def create(network, config=RDB, **variables):
 
 
 def fill(deployment, count):
-    write_keys(deployment.instances[0], count)
-    assert_replicated(deployment, count)
+    written = workload.write(deployment.instances[0], count)
+    assert_replicated(deployment, written)
+    return written
 
 
-def assert_replicated(deployment, count):
+def assert_replicated(deployment, expected):
     primary, *replicas = deployment.instances
     wait_for(lambda: all(replica.is_replica_of(primary) for replica in replicas), 60)
-    wait_for_keys(deployment.instances, count)
+    workload.wait_for_content(deployment.instances, expected)
     busy = ("rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled")
     for server in deployment.instances:
         wait_for(lambda server=server: not any(map(server.call("INFO", "persistence").get, busy)), 60)
 
 
 def stop_primary_with_stale_files(deployment):
-    """Leave 500 keys in the primary's files and 600 on the replica. The files get new modification times."""
+    """Leave 500 keys in the primary's files and 600 on the replica, and return the latter.
+
+    The files get new modification times.
+    """
     primary = deployment.instances[0]
     fill(deployment, 500)
     primary.call("SAVE")
     old = shutil.copytree(primary.data_directory, primary.host.path("/old"))
-    fill(deployment, 600)
+    current = fill(deployment, 600)
     primary.service.stop()
     shutil.copytree(old, primary.data_directory, dirs_exist_ok=True, copy_function=shutil.copyfile)
+    return current
 
 
 def delete_files(server):
@@ -53,21 +59,21 @@ def delete_files(server):
 @pytest.mark.parametrize("config", [pytest.param(RDB, marks=pytest.mark.smoke), AOF], ids=["rdb", "aof"])
 def test_primary_with_stale_data_files_is_recovered_from_its_replica(network, config):
     deployment, primary, _replica = create(network, config)
-    stop_primary_with_stale_files(deployment)
+    current = stop_primary_with_stale_files(deployment)
     deployment.converge()
-    assert primary.call("DBSIZE") == 600
-    assert_replicated(deployment, 600)
+    workload.assert_content(primary, current)
+    assert_replicated(deployment, current)
 
 
 @pytest.mark.parametrize("config", [RDB, NO_PERSISTENCE], ids=["rdb", "no-persistence"])
 def test_primary_killed_before_its_first_snapshot_restarts_with_all_keys(network, config):
     deployment, primary, _replica = create(network, config, redis_default_user=False)
     for count in (500, 600):
-        fill(deployment, count)
+        current = fill(deployment, count)
         primary.service.kill()
         primary.service.start()
-        assert primary.call("DBSIZE") == count
-    assert_replicated(deployment, 600)
+        workload.assert_content(primary, current)
+    assert_replicated(deployment, current)
     assert (primary.data_directory / "dump.rdb").exists() == (config == RDB)
 
 
@@ -93,33 +99,34 @@ def test_stopped_replica_keeps_its_data_if_the_primary_has_lost_its_data_files(n
     deployment.variables["cistern_confirm"] = replica.name
     assert Message("REDIS_DATA_KEPT") in extract_messages(replica.configure())
     assert list(replica.data_directory.glob("cistern-kept-confirmed-*/*"))
-    assert_replicated(deployment, 0)
+    assert_replicated(deployment, workload.Content())
 
 
 @both_formats
 def test_stopped_deployment_recovers_from_the_replica_with_the_newest_files(network, config):
     deployment, primary, replica = create(network, config)
-    stop_primary_with_stale_files(deployment)
+    current = stop_primary_with_stale_files(deployment)
     replica.service.stop()
     with raises(ModuleFailed, "REDIS_STOPPED_REPLICA_NEWER", [replica.name, 600], [primary.name, 500]):
         deployment.converge()
     replica.service.start()
     deployment.converge()
-    assert_replicated(deployment, 600)
+    assert_replicated(deployment, current)
 
 
 def stop_all_with_larger_stale_aof(deployment, has_stop_record=True):
-    """Leave 500 old keys in the primary's AOF and 400 current ones in the replicas' AOFs."""
+    """Leave 500 old keys in the primary's AOF and 400 current ones in the replicas' AOFs. Return both."""
     primary = deployment.instances[0]
-    fill(deployment, 500)
+    stale = fill(deployment, 500)
     old = shutil.copytree(primary.data_directory, primary.host.path("/old"))
     primary.call("FLUSHALL")
-    fill(deployment, 400)
+    current = fill(deployment, 400)
     for server in deployment.sentinels + deployment.instances:
         server.service.stop()
     shutil.copytree(old, primary.data_directory, dirs_exist_ok=True)
     if not has_stop_record:
         primary.host.path(f"/var/lib/cistern-start-guard/{primary.unit}.stopped").unlink()
+    return stale, current
 
 
 def count_kept_keys(server, reason):
@@ -139,7 +146,7 @@ def count_kept_keys(server, reason):
 def test_primary_with_a_stale_but_larger_aof_does_not_overwrite_a_stopped_replica(network, mode, size, has_stop_record):
     deployment = Deployment(network, size, redis_mode=mode, redis_config=AOF).converge()
     primary, replica = deployment.instances[:2]
-    stop_all_with_larger_stale_aof(deployment, has_stop_record)
+    _stale, current = stop_all_with_larger_stale_aof(deployment, has_stop_record)
     remedy = f"cistern_confirm={primary.name}"
     with raises(ModuleFailed, "REDIS_STOPPED_REPLICA_NEWER", [replica.name, 400], [primary.name, 500], remedy):
         deployment.converge()
@@ -153,52 +160,53 @@ def test_primary_with_a_stale_but_larger_aof_does_not_overwrite_a_stopped_replic
     assert not primary.service.pid
     assert not count_kept_keys(primary, "confirmed")
     deployment.converge()
-    assert_replicated(deployment, 400)
+    assert_replicated(deployment, current)
     assert count_kept_keys(primary, "confirmed") == 500
 
 
 def test_operator_can_discard_the_stale_aof_of_a_primary_so_that_it_resyncs_under_sentinel(network):
     deployment = Deployment(network, 3, redis_mode="sentinel", redis_config=AOF).converge()
     primary, replica, _other = deployment.instances
-    stop_all_with_larger_stale_aof(deployment)
+    _stale, current = stop_all_with_larger_stale_aof(deployment)
     for server in [*deployment.sentinels, replica]:
         server.service.start()
     deployment.variables["cistern_confirm"] = primary.name
     deployment.converge()
-    wait_for_keys(deployment.instances, 400)
+    workload.wait_for_content(deployment.instances, current)
     assert count_kept_keys(primary, "confirmed") == 500
 
 
 def test_primary_with_a_stale_aof_starts_only_after_operator_confirmation(network):
     deployment, primary, replica = create(network, AOF)
-    stop_all_with_larger_stale_aof(deployment)
+    stale, _current = stop_all_with_larger_stale_aof(deployment)
     replica.service.start()
     with raises(RuntimeError, "REDIS_START_BLOCKED", replica.name):
         primary.service.start()
     deployment.variables["cistern_confirm"] = replica.name
     deployment.converge()
-    assert_replicated(deployment, 500)
+    assert_replicated(deployment, stale)
     assert count_kept_keys(replica, "automatic") == 400
 
 
 def test_replica_saves_a_copy_of_its_data_before_it_syncs_from_a_stale_primary(network):
     deployment, primary, replica = create(network, AOF)
-    stop_all_with_larger_stale_aof(deployment, has_stop_record=False)
+    stale, _current = stop_all_with_larger_stale_aof(deployment, has_stop_record=False)
     for server in (primary, replica):
         server.service.start()
-    assert_replicated(deployment, 500)
+    assert_replicated(deployment, stale)
     assert count_kept_keys(replica, "automatic") == 400
 
 
 def test_rdb_file_is_backed_up_and_loaded_if_the_aof_is_missing(network):
     deployment = Deployment(network, redis_config=AOF).converge()
     [server] = deployment.instances
-    fill(deployment, 500)
+    written = fill(deployment, 500)
     server.call("SAVE")
     server.service.stop()
     shutil.rmtree(server.data_directory / "appendonlydir")
     deployment.converge()
-    assert server.call("DBSIZE") == count_kept_keys(server, "missing-aof") == 500
+    workload.assert_content(server, written)
+    assert count_kept_keys(server, "missing-aof") == 500
     assert not count_kept_keys(server, "confirmed")
 
 
@@ -207,17 +215,17 @@ def test_restarts_without_risk_of_data_loss_need_no_confirmation(network, config
     deployment, primary, replica = create(network, config)
     fill(deployment, 500)
     replica.service.stop()
-    write_keys(primary, 600)
+    current = workload.write(primary, 600)
     primary.service.restart()
     deployment.converge()
-    assert_replicated(deployment, 600)
+    assert_replicated(deployment, current)
 
     replica.call("SAVE")
     for server in (primary, replica):
         server.service.kill(power_loss=True)
     for server in (replica, primary):
         server.service.start()
-    assert_replicated(deployment, 600)
+    assert_replicated(deployment, current)
 
 
 def test_stopped_server_with_diverged_writes_is_not_made_a_replica(network):
@@ -226,19 +234,19 @@ def test_stopped_server_with_diverged_writes_is_not_made_a_replica(network):
     replica.call("REPLICAOF", "NO", "ONE")
     replica.call("SET", "unique", 1)
     replica.service.stop()
-    write_keys(primary, 600)
+    workload.write(primary, 600)
     with raises(ModuleFailed, "REDIS_REPLICA_HAS_KEYS", 501, primary.name):
         deployment.converge()
 
 
 def test_former_primary_starts_as_a_replica_after_its_replica_was_promoted(network):
     deployment, primary, replica = create(network)
-    fill(deployment, 500)
+    written = fill(deployment, 500)
     primary.service.kill()
     replica.call("REPLICAOF", "NO", "ONE")
     primary.service.start()
     wait_for(lambda: primary.is_replica_of(replica), 60)
-    wait_for_keys(deployment.instances, 500)
+    workload.wait_for_content(deployment.instances, written)
 
 
 def start_unmanaged(server, count, obstacle=None):
@@ -302,7 +310,7 @@ def test_one_of_two_primaries_with_data_becomes_a_replica_after_the_operator_pic
 def test_new_empty_host_becomes_a_replica_even_if_all_existing_servers_were_stopped(network, is_initial, obstacle):
     deployment = Deployment(network, 2, redis_mode="sentinel").converge()
     existing = deployment.instances[0]
-    fill(deployment, 500)
+    written = fill(deployment, 500)
     for server in deployment.sentinels + deployment.instances:
         server.service.stop()
     new = deployment.add_instance()
@@ -319,4 +327,4 @@ def test_new_empty_host_becomes_a_replica_even_if_all_existing_servers_were_stop
         existing.service.start()
     deployment.converge()
     assert new.is_replica_of(existing)
-    wait_for_keys(deployment.instances, 500)
+    workload.wait_for_content(deployment.instances, written)

@@ -13,7 +13,8 @@ import time
 import local_host
 import local_start_guard
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import flavors, loading
+import workload
+from ansible_collections.cistern.core.plugins.module_utils.redis import copies, data_files, flavors
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment, run_suggested_command
 from local_host import ModuleFailed
@@ -34,8 +35,10 @@ FAULTS = {
     "truncated": lambda path: os.truncate(path, path.stat().st_size // 4),
     "root": lambda path: (os.chown(path, 0, 0), path.chmod(0o600)),
 }
-# The base file has the first keys. After a crash, the snapshot lacks the last ones.
-IN_BASE, IN_OLD_SNAPSHOT, ALL = 100, 200, 300
+# The prefixes of three workloads. The base file has the first. After a crash, the snapshot lacks the last.
+IN_BASE, IN_OLD_SNAPSHOT, ALL = "base", "snapshot", "last"
+# With this size, the base file is above the limit.
+LARGE_VALUE_BYTES = data_files.LOAD_LIMIT_BYTES // 30
 BUSY = ("aof_rewrite_in_progress", "aof_rewrite_scheduled", "master_sync_in_progress")
 DECISIONS = {"REDIS_DATA_CORRUPT", "REDIS_DATA_IGNORED", "REDIS_DATA_INACCESSIBLE", "CLUSTER_SHARD_LOST"}
 JOINING = "CLUSTER_JOINING_NODE_HAS_KEYS"
@@ -62,8 +65,8 @@ def second_user(monkeypatch, without_systemd):
     monkeypatch.setattr(local_host, "GROUP", grp.getgrgid(USER.pw_gid).gr_name)
 
 
-def create(network, size, mode, **variables):
-    """Return a deployment, and a primary with ALL keys."""
+def create(network, size, mode, value_bytes=16, **variables):
+    """Return a deployment, a primary, and {prefix: its content after that workload}."""
     config = {"appendonly": True, "appendfsync": "always", "save": ["3600 1"]}
     config |= {"cluster-node-timeout": 1500} if mode == "cluster" else {}
     deployment = Deployment(
@@ -75,23 +78,23 @@ def create(network, size, mode, **variables):
             os.chown(directory, USER.pw_uid, USER.pw_gid)
     deployment.converge()
     server = next(each for each in deployment.instances if each.is_primary())
-    tag = next(each for each in range(100) if mode != "cluster" or serves(server, f"{{{each}}}"))
-    steps = [(0, IN_BASE, "BGREWRITEAOF"), (IN_BASE, IN_OLD_SNAPSHOT, "SAVE"), (IN_OLD_SNAPSHOT, ALL, "PING")]
-    for first, last, command in steps:
+    written = {}
+    for prefix, command in ((IN_BASE, "BGREWRITEAOF"), (IN_OLD_SNAPSHOT, "SAVE"), (ALL, "PING")):
         wait_until_idle(server)
-        with server.client().pipeline(transaction=False) as pipeline:
-            for number in range(first, last):
-                pipeline.set(f"{{{tag}}}{number}", number)
-            pipeline.execute_command(command).execute()
+        options = {"value_bytes": value_bytes, "functions": mode != "cluster"}
+        options = options if prefix == IN_BASE else {"functions": False}
+        written[prefix] = workload.write(server, 60, prefix=prefix, **options)
+        wait_until_idle(server)
+        server.call(command)
     for each in deployment.instances:
         if each.is_replica_of(server):
-            wait_for(lambda each=each: each.call("DBSIZE") == ALL, 60)
-    return deployment, server
+            wait_for_content(each, written[ALL])
+    return deployment, server, written
 
 
-def serves(server, key):
-    [own] = (each for each in server.call("CLUSTER NODES").values() if "myself" in each["flags"])
-    return any(int(each[0]) <= server.call("CLUSTER KEYSLOT", key) <= int(each[-1]) for each in own["slots"])
+def wait_for_content(server, expected, ignore=()):
+    """Compare one server, which may be a node of a cluster."""
+    wait_for(lambda: not workload.list_differences(workload.read(server).without(*ignore), expected), 60)
 
 
 def wait_until_idle(server):
@@ -106,10 +109,17 @@ def damage(server, faults):
     return {name: path.read_bytes() for name, path in paths.items() if path and path.exists()}
 
 
-def count_best_copy(faults, in_snapshot):
-    """A file that only has the wrong owner is intact."""
+def select_best_copy(faults, written, in_snapshot):
+    """Return (the content that must return, if any; the prefixes of which some keys may return too).
+
+    A file that only has the wrong owner is intact.
+    """
     intact = {name for name in PATTERNS if faults.get(name, "root") == "root"}
-    return ALL if {"base", "incr"} <= intact else in_snapshot if "dump" in intact else IN_BASE * ("base" in intact)
+    if {"base", "incr"} <= intact:
+        return written[ALL], ()
+    if "dump" in intact:
+        return written[in_snapshot], ()
+    return written[IN_BASE] if "base" in intact else None, (IN_OLD_SNAPSHOT, ALL)
 
 
 def run(deployment):
@@ -149,7 +159,7 @@ def follow_doctor(deployment, server):
     return set()
 
 
-def recover(deployment, server, route, faults, best):
+def recover(deployment, server, route, faults, best=None, ignore=()):
     """Follow the route, and make each decision. The server must serve the best copy, and keep the other files."""
     before = damage(server, faults)
     codes = follow_doctor(deployment, server) if route == "doctor" else run(deployment)
@@ -166,35 +176,40 @@ def recover(deployment, server, route, faults, best):
         kept = [path.read_bytes() for path in server.data_directory.rglob("*") if path.is_file()]
         assert not [name for name in ("base", "incr", "dump") if before.get(name) and before[name] not in kept]
     # To confirm REDIS_DATA_IGNORED is to give up the snapshot.
-    if "REDIS_DATA_IGNORED" not in codes:
-        wait_for(lambda: not server.call("INFO")["loading"] and server.call("DBSIZE") >= best, 20)
+    if "REDIS_DATA_IGNORED" not in codes and best is not None:
+        wait_for_content(server, best, ignore)
     return codes
 
 
-@pytest.mark.parametrize("faults", DATA_CASES)
+@pytest.mark.parametrize(
+    ("faults", "value_bytes"),
+    [pytest.param(*each.values, 16, id=each.id) for each in DATA_CASES]
+    + [pytest.param(*each.values, LARGE_VALUE_BYTES, id=f"{each.id}-large") for each in DATA_CASES[2:16:4]],
+)
 @pytest.mark.parametrize(("route", "is_crash"), [("run", True), ("doctor", False)], ids=["run-crash", "doctor-stop"])
-def test_only_server_serves_its_best_copy(network, route, is_crash, faults):
-    deployment, server = create(network, 1, "standalone")
+def test_only_server_serves_its_best_copy(network, route, is_crash, faults, value_bytes):
+    deployment, server, written = create(network, 1, "standalone", value_bytes)
+    assert value_bytes == 16 or server.call("INFO")["aof_current_size"] > data_files.LOAD_LIMIT_BYTES
     (server.service.kill if is_crash else server.service.stop)()
-    recover(deployment, server, route, faults, count_best_copy(faults, IN_OLD_SNAPSHOT if is_crash else ALL))
-    keys = server.call("DBSIZE")
+    recover(deployment, server, route, faults, *select_best_copy(faults, written, IN_OLD_SNAPSHOT if is_crash else ALL))
+    recovered = workload.read(server)
     wait_until_idle(server)
     server.service.kill()
     server.service.start()
-    assert server.call("DBSIZE") == keys
+    workload.assert_content(server, recovered)
 
 
 @pytest.mark.parametrize("faults", DATA_CASES)
 def test_primary_recovers_all_keys_from_its_replica_without_a_decision(network, faults):
-    deployment, server = create(network, 2, "replication")
+    deployment, server, written = create(network, 2, "replication")
     server.service.kill()
     # With a peer, the doctor's fix is the run.
-    assert not recover(deployment, server, "doctor", faults, ALL)
-    assert [each.call("DBSIZE") for each in deployment.instances] == [ALL, ALL]
+    assert not recover(deployment, server, "doctor", faults, written[ALL])
+    workload.wait_for_content(deployment.instances, written[ALL])
 
 
 def test_stopped_replica_with_damaged_files_is_started_by_a_run_of_its_own(network):
-    deployment, primary = create(network, 2, "replication")
+    deployment, primary, written = create(network, 2, "replication")
     replica = deployment.instances[1]
     for each in (replica, primary):
         each.service.stop()
@@ -204,31 +219,32 @@ def test_stopped_replica_with_damaged_files_is_started_by_a_run_of_its_own(netwo
     replica.configure()
     deployment.variables["cistern_confirm"] = primary.name
     assert not run(deployment)
-    wait_for(lambda: [each.call("DBSIZE") for each in deployment.instances] == [ALL, ALL], 60)
+    workload.wait_for_content(deployment.instances, written[ALL])
 
 
 @pytest.mark.parametrize("faults", list_cases([*PATTERNS], required="nodes"))
 def test_cluster_node_without_a_replica_rejoins_with_its_best_copy(network, faults):
-    deployment, server = create(network, 3, "cluster", redis_cluster_replicas=0)
+    deployment, server, written = create(network, 3, "cluster", redis_cluster_replicas=0)
     server.service.stop()
-    recover(deployment, server, "doctor", faults, count_best_copy(faults, ALL))
-    keys = server.call("DBSIZE")
+    recover(deployment, server, "doctor", faults, *select_best_copy(faults, written, ALL))
+    recovered = workload.read(server)
     if codes := run(deployment):
         assert codes == {"CLUSTER_SHARD_LOST"}
         deployment.variables["cistern_confirm"] = deployment.name
         assert not run(deployment)
     wait_for(lambda: not diagnose_deployment(deployment).critical, 60)
-    assert server.call("DBSIZE") == keys and server.is_primary()
+    workload.assert_same(workload.read(server), recovered)
+    assert server.is_primary()
 
 
 @pytest.mark.parametrize("faults", list_cases(["nodes"]) + DATA_CASES[:16:5])
 def test_cluster_node_with_a_replica_rejoins_after_the_failover(network, faults):
-    deployment, server = create(network, 6, "cluster", redis_cluster_replicas=1)
+    deployment, server, written = create(network, 6, "cluster", redis_cluster_replicas=1)
     [replica] = [each for each in deployment.instances if each.is_replica_of(server)]
     server.service.stop()
     wait_for(replica.is_primary, 60)
     if faults.get("nodes", "root") == "root":
-        recover(deployment, server, "doctor", faults, 0)
+        recover(deployment, server, "doctor", faults)
     else:
         damage(server, faults)
         assert (follow_doctor(deployment, server) or run(deployment)) == {JOINING}
@@ -236,14 +252,15 @@ def test_cluster_node_with_a_replica_rejoins_after_the_failover(network, faults)
         for path in [*server.data_directory.iterdir()]:
             path.rename(server.host.make_directory("/srv") / path.name)
     assert not run(deployment)
-    wait_for(lambda: (server.call("DBSIZE"), replica.call("DBSIZE")) == (ALL, ALL), 60)
+    for each in (server, replica):
+        wait_for_content(each, written[ALL])
 
 
 @pytest.mark.parametrize("faults", [each for each in list_cases([*PATTERNS]) if "+" not in each.id])
 def test_planned_restart_replaces_a_file_that_was_damaged_while_the_server_ran(network, faults):
     is_cluster = "nodes" in faults
     mode, size = ("cluster", 3) if is_cluster else ("standalone", 1)
-    deployment, server = create(network, size, mode, redis_cluster_replicas=0)
+    deployment, server, written = create(network, size, mode, redis_cluster_replicas=0)
     identity = is_cluster and server.call("CLUSTER MYID")
     damage(server, faults)
     deployment.variables["redis_config"] |= {"tcp-backlog": 600}
@@ -252,27 +269,19 @@ def test_planned_restart_replaces_a_file_that_was_damaged_while_the_server_ran(n
         server.configure("restart")
     except ModuleFailed as refusal:
         assert "FILE_NEEDED_AT_START" in str(refusal) and "root" in faults.values()
-    assert server.call("DBSIZE") == ALL and identity == (is_cluster and server.call("CLUSTER MYID"))
-
-
-def test_start_keeps_an_older_snapshot_that_has_more_keys(network):
-    deployment, server = create(network, 1, "standalone")
-    server.call("DEL", *server.call("KEYS", "*")[1:])
-    server.service.kill()
-    snapshot = (server.data_directory / "dump.rdb").read_bytes()
-    assert not run(deployment) and server.call("DBSIZE") == 1
-    assert [path.read_bytes() for path in server.data_directory.glob("cistern-kept-*/dump.rdb")] == [snapshot]
+    workload.assert_same(workload.read(server), written[ALL])
+    assert identity == (is_cluster and server.call("CLUSTER MYID"))
 
 
 @pytest.mark.parametrize("copy", [shutil.copy, shutil.copy2], ids=["new", "old"])
 def test_imports_a_snapshot_as_documented(network, copy):
-    _other, source = create(network, 1, "standalone", name="old")
+    _other, source, _written = create(network, 1, "standalone", name="old")
     source.call("SET", "imported", 1)
     source.call("SAVE")
-    deployment, server = create(network, 1, "standalone")
+    deployment, server, _written = create(network, 1, "standalone")
     server.service.stop()
     stopped = time.time()
-    wait_for(lambda: time.time() > stopped + loading.COPY_SECONDS)
+    wait_for(lambda: time.time() > stopped + copies.COPY_SECONDS)
     copy(source.data_directory / "dump.rdb", server.data_directory / "dump.rdb")
     assert run(deployment) == {"REDIS_DATA_IGNORED"} == follow_doctor(deployment, server)
 
@@ -281,4 +290,5 @@ def test_imports_a_snapshot_as_documented(network, copy):
     wait_until_idle(server)
     server.service.kill()
     server.service.start()
-    assert server.call("DBSIZE") == ALL + 1 and server.get_config("appendonly") == "yes"
+    workload.assert_content(server, workload.read(source))
+    assert server.get_config("appendonly") == "yes"

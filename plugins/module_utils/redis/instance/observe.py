@@ -213,7 +213,7 @@ def _add_acl_file(spec: InstanceSpec, state: InstanceState) -> InstanceState:
 def _add_data_files(spec: InstanceSpec, state: InstanceState, client: Client | None) -> InstanceState:
     text = state.get_text(spec.conf.path)
     current = state.running or persistence.find_data_settings_of_stopped_server(state, text)
-    survey = _survey_files(state, current, text, client)
+    survey = _survey_files(spec, state, current, client)
     if survey.segments:
         current = {**current, "appendonly": "yes"}
     data = data_files.inspect_rdb_and_aof_files(current, count_keys=state.running is None and not survey.data)
@@ -229,8 +229,9 @@ def _add_data_files(spec: InstanceSpec, state: InstanceState, client: Client | N
     )
 
 
-def _survey_files(state: InstanceState, current: Settings, text: str, client: Client | None) -> loading.Survey:
+def _survey_files(spec: InstanceSpec, state: InstanceState, current: Settings, client: Client | None) -> loading.Survey:
     """A running server's AOF is read completely only if its log suggests damage. A restart always reads it."""
+    text = state.get_text(spec.conf.path)
     log = loading.read_log(configuration.get_directive_value(text, "logfile", ""))
     used = configuration.get_directive_value(text, "dir", "") if files.HEADER_MARKER in text else ""
     # Either the previous or the new directory may be on a missing volume.
@@ -238,7 +239,7 @@ def _survey_files(state: InstanceState, current: Settings, text: str, client: Cl
         if missing := loading.check_mount(directory, was_used=directory == used):
             return missing
     if not client:
-        return loading.survey_files(current, log)
+        return loading.survey_files(current, log or systemd.read_journal_tail(spec.unit), spec.unit)
     if current["appendonly"] != "yes" or state.persistence_errors or not loading.has_settled_aof(client.info()):
         return loading.Survey()
     limit = math.inf if loading.is_suspicious(log) else 0
