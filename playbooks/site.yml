@@ -20,6 +20,7 @@
   become: true
   gather_facts: false
   vars:
+    ansible_pipelining: true
     __cistern_in_site: true
     __cistern_updates_proxies: true
     __site_has: "{{ lookup('cistern.core.spec', 'preflight.groups') }}"

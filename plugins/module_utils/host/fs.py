@@ -402,12 +402,20 @@ def make_unique_directory(prefix: str) -> str:
     return path
 
 
+def find_memory_directory() -> str | None:
+    """Return the directory for small temporary files with secrets, or None without the right to write there.
+
+    Unlike /tmp, it is never on a disk (systemd's file-hierarchy(7)).
+    """
+    return "/run" if os.access("/run", os.W_OK, effective_ids=True) else None
+
+
 @contextlib.contextmanager
-def temporary_directory(prefix: str) -> typing.Iterator[str]:
-    """Yield a private directory in the directory for temporary files, and remove it afterwards."""
+def temporary_directory(prefix: str, parent: str | None = None) -> typing.Iterator[str]:
+    """Yield a private directory in `parent` or in the directory for temporary files, and remove it afterwards."""
     import tempfile  # Most programs do not need it.
 
-    path = make_unique_directory(os.path.join(tempfile.gettempdir(), prefix))
+    path = make_unique_directory(os.path.join(parent or tempfile.gettempdir(), prefix))
     try:
         yield path
     finally:

@@ -350,7 +350,7 @@ def _query(
     password = "" if acl_text else configuration.get_directive_value(text, "requirepass")
     # A host may have only the Sentinel package.
     program = flavors.SENTINEL if is_sentinel else flavors.BINARY
-    with sandbox.create_scratch_directory() as directory:
+    with sandbox.create_scratch_directory(fs.find_memory_directory()) as directory:
         if acl_text:
             fs.write_text(os.path.join(directory, _ACL_COPY), acl_text, 0o600, "surrogateescape")
             directives.append(("aclfile", _ACL_COPY))

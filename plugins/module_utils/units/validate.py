@@ -63,7 +63,7 @@ def validate_files_before_install(checks: Iterable[Check], wanted: Sequence[File
 @contextlib.contextmanager
 def stage_files(wanted: Sequence[File], prefixes: Sequence[str]) -> Iterator[str]:
     """Yield a private root directory with copies of the files whose paths start with one of `prefixes`."""
-    with fs.temporary_directory("cistern-candidate-") as root:
+    with fs.temporary_directory("cistern-candidate-", fs.find_memory_directory()) as root:
         for file in wanted:
             if file.path.startswith(tuple(prefixes)) and not file.absent:
                 _write_temporary_copy(root + file.path, file.text)

@@ -25,6 +25,12 @@ from .results import list_reported_notes
 PROGRESS_INTERVAL_SECONDS = 20
 # Characters that control a terminal or change the direction of the text, apart from tabs and line ends.
 _CONTROL = re.compile("[\0-\x08\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
+TERMINAL_REQUIRED = Finding(
+    "HOST_TERMINAL_REQUIRED",
+    "sudo requires a terminal on this host (requiretty), but Cistern uses pipelining to keep secrets off its disk",
+    "Exempt the SSH user in sudoers with `Defaults:<user> !requiretty`. Or set `ansible_ssh_pipelining: false` for "
+    "the host, which lets Ansible store secrets in ~/.ansible/tmp during each task",
+)
 _JSON_ESCAPE = re.compile(r"\\(?:u[0-9a-fA-F]{4}|r(?!\\n)|[\\bf])")
 
 
@@ -107,8 +113,10 @@ class Action(ActionBase):
         return self._low_level_execute_command(command)
 
     def _execute_module(self, *args: Unchecked, **kwargs: Unchecked) -> TaskData:
-        """Add the cause and the Python version to the error of a module that could not report one itself."""
+        """Explain the failure of a module that could not report an error itself."""
         result = super()._execute_module(*args, **kwargs)
+        if result.get("failed") and "you must have a tty" in str(result.get("module_stderr")):
+            return {"failed": True, "msg": str(TERMINAL_REQUIRED)}
         is_foreign = args and str(args[0]).startswith("ansible.")
         if is_foreign or not (cause := ansible_compat.describe_module_crash(result)):
             return result

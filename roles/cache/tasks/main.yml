@@ -2,9 +2,11 @@
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
+  vars: {ansible_pipelining: true}
 
 - name: Install the cache services
   tags: [cache, cache_install]
+  vars: {ansible_pipelining: true}
   block:
     - name: Install the cache warming and metrics jobs
       cistern.core.systemd_units:

@@ -3,7 +3,7 @@
 
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
-  vars: {__cistern_operation: cache_report}
+  vars: {ansible_pipelining: true, __cistern_operation: cache_report}
   tags: [always]
 
 - name: Query the instances and scan the keys
@@ -17,6 +17,7 @@
   # The report lists unreachable hosts.
   ignore_unreachable: true
   tags: [cache, cache_report]
+  vars: {ansible_pipelining: true}
 
 - name: Write the cache report
   cistern.core.cache_pages:
@@ -28,3 +29,4 @@
     dir: "{{ cache_report_dir | default('', true) or 'reports/' ~ (inventory_dir | default('', true) | basename) }}"
   run_once: true
   tags: [cache, cache_report]
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Back up the cluster
   ansible.builtin.import_tasks: operations/backup.yml
+  vars: {ansible_pipelining: true}

@@ -4,6 +4,7 @@
 - name: Provision the Citus cluster
   # A node that fails or is unreachable stops all nodes.
   any_errors_fatal: true
+  vars: {ansible_pipelining: true}
   block:
     - name: Validate the inventory
       ansible.builtin.import_tasks: validate.yml

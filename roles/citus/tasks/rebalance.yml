@@ -3,3 +3,4 @@
 
 - name: Rebalance the shards
   ansible.builtin.import_tasks: operations/rebalance.yml
+  vars: {ansible_pipelining: true}

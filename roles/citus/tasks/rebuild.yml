@@ -3,3 +3,4 @@
 
 - name: Rebuild a standby
   ansible.builtin.import_tasks: operations/rebuild.yml
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Remove nodes
   ansible.builtin.import_tasks: operations/remove.yml
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Restart the cluster
   ansible.builtin.import_tasks: operations/restart.yml
+  vars: {ansible_pipelining: true}

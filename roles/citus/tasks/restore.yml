@@ -3,3 +3,4 @@
 
 - name: Restore the cluster
   ansible.builtin.import_tasks: operations/restore.yml
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Add the new password
   ansible.builtin.import_tasks: operations/rotate.yml
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Wait for clients to adopt the new password
   ansible.builtin.import_tasks: operations/rotated.yml
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Replace a primary with its standby
   ansible.builtin.import_tasks: operations/switchover.yml
+  vars: {ansible_pipelining: true}

@@ -3,3 +3,4 @@
 
 - name: Upgrade the cluster
   ansible.builtin.import_tasks: operations/upgrade.yml
+  vars: {ansible_pipelining: true}

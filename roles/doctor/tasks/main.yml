@@ -2,6 +2,7 @@
 # No task changes a host.
 
 - name: Check the health of the hosts
+  vars: {ansible_pipelining: true}
   block:
     - name: Validate the doctor role's variables
       cistern.core.doctor_check:
@@ -82,3 +83,4 @@
     fail_msg: "[DOCTOR_CHECK_FAILED] {{ __doctor_report.summary }}"
     quiet: true
   run_once: true
+  vars: {ansible_pipelining: true}

@@ -3,6 +3,7 @@
 
 - name: Provision etcd
   any_errors_fatal: true
+  vars: {ansible_pipelining: true}
   block:
     # A package applies presets only at its first installation, which leaves existing services alone.
     - name: Keep new packages from enabling their services

@@ -2,11 +2,13 @@
 - name: Validate the inventory
   ansible.builtin.import_tasks: validate.yml
   tags: [always]
+  vars: {ansible_pipelining: true}
 
 # site.yml has already applied the firewall.
 - name: Protect the exporters' ports
   when: not __cistern_in_site | default(false)
   tags: [monitoring, firewall]
+  vars: {ansible_pipelining: true}
   block:
     - name: Determine whether Cistern manages the firewall
       ansible.builtin.set_fact:
@@ -31,6 +33,7 @@
 
 - name: Install and configure monitoring
   tags: [monitoring]
+  vars: {ansible_pipelining: true}
   block:
     - name: Configure the monitoring services
       cistern.core.systemd_units:

@@ -3,6 +3,7 @@
 
 - name: Install Redis into the image
   vars:
+    ansible_pipelining: true
     __cistern_operation: redis_image
     __redis_apt: "{{ lookup('cistern.core.spec', 'redis_image.packages') }}"
   tags: [redis, redis_install]

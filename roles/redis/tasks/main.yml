@@ -1,71 +1,75 @@
 ---
 # The inspection selects the hosts that each later task applies to. ../vars/main/specs.yml describes the __redis_* variables.
 
-# This comes first because its action loads the role's Python code before Ansible forks the workers of later tasks.
-- name: Validate the variables
-  ansible.builtin.import_tasks: validate.yml
-  tags: [always]
+- name: Provision Redis
+  # Without pipelining, Ansible would store each task's arguments, including passwords, in a file on the host.
+  vars: {ansible_pipelining: true}
+  block:
+    # This comes first because its action loads the role's Python code before Ansible forks the workers of later tasks.
+    - name: Validate the variables
+      ansible.builtin.import_tasks: validate.yml
+      tags: [always]
 
-- name: Validate the firewall variables
-  cistern.core.firewall_check:
-    optional: true
-  register: __firewall_check  # noqa: var-naming[no-role-prefix] - shared with the firewall role
-  run_once: true
-  check_mode: false
-  tags: [always]
+    - name: Validate the firewall variables
+      cistern.core.firewall_check:
+        optional: true
+      register: __firewall_check  # noqa: var-naming[no-role-prefix] - shared with the firewall role
+      run_once: true
+      check_mode: false
+      tags: [always]
 
-- name: Inspect the hosts and compare them with the variables
-  ansible.builtin.import_tasks: inspect.yml
-  tags: [always]
+    - name: Inspect the hosts and compare them with the variables
+      ansible.builtin.import_tasks: inspect.yml
+      tags: [always]
 
-- name: Prevent concurrent Cistern runs
-  ansible.builtin.import_tasks: lock.yml
+    - name: Prevent concurrent Cistern runs
+      ansible.builtin.import_tasks: lock.yml
 
-# If a backup or a new repository must come first, prepare.yml includes install.yml instead.
-- name: Install Redis
-  ansible.builtin.include_tasks: {file: install.yml, apply: {tags: [redis, redis_install]}}
-  vars: {__redis_apt: "{{ __redis_packages }}"}
-  when:
-    - inventory_hostname in __redis_plan.selected.instances
-    - __redis_preparation.can_install_first
-  tags: [redis, redis_install]
+    # If a backup or a new repository must come first, prepare.yml includes install.yml instead.
+    - name: Install Redis
+      ansible.builtin.include_tasks: {file: install.yml, apply: {tags: [redis, redis_install]}}
+      vars: {__redis_apt: "{{ __redis_packages }}"}
+      when:
+        - inventory_hostname in __redis_plan.selected.instances
+        - __redis_preparation.can_install_first
+      tags: [redis, redis_install]
 
-- name: Prepare the firewall, package versions and certificates
-  ansible.builtin.include_tasks: prepare.yml
-  when:
-    - inventory_hostname in __redis_plan.selected.active
-    - __redis_preparation.is_needed
-  tags: [always]
+    - name: Prepare the firewall, package versions and certificates
+      ansible.builtin.include_tasks: prepare.yml
+      when:
+        - inventory_hostname in __redis_plan.selected.active
+        - __redis_preparation.is_needed
+      tags: [always]
 
-- name: Configure Redis
-  ansible.builtin.import_tasks: configure.yml
-  tags: [redis, redis_configure]
+    - name: Configure Redis
+      ansible.builtin.import_tasks: configure.yml
+      tags: [redis, redis_configure]
 
-- name: Set up replication and Sentinel, and restart if necessary
-  ansible.builtin.include_tasks: high_availability.yml
-  when:
-    - inventory_hostname in __redis_plan.selected.hosts
-    - inventory_hostname in __redis_plan.selected.sentinels or lookup('cistern.core.spec', 'redis.rollout').settles
-  tags: [always]
+    - name: Set up replication and Sentinel, and restart if necessary
+      ansible.builtin.include_tasks: high_availability.yml
+      when:
+        - inventory_hostname in __redis_plan.selected.hosts
+        - inventory_hostname in __redis_plan.selected.sentinels or lookup('cistern.core.spec', 'redis.rollout').settles
+      tags: [always]
 
-- name: Configure the backups
-  ansible.builtin.include_tasks: {file: backup_jobs.yml, apply: {tags: [redis, redis_backup]}}
-  when:
-    - inventory_hostname in __redis_plan.selected.active and inventory_hostname in __redis_check.instances
-    - __redis_backup.is_needed
-  tags: [redis, redis_backup]
+    - name: Configure the backups
+      ansible.builtin.include_tasks: {file: backup_jobs.yml, apply: {tags: [redis, redis_backup]}}
+      when:
+        - inventory_hostname in __redis_plan.selected.active and inventory_hostname in __redis_check.instances
+        - __redis_backup.is_needed
+      tags: [redis, redis_backup]
 
-- name: Verify the deployment and its proxies
-  ansible.builtin.include_tasks: verify.yml
-  when:
-    - inventory_hostname in __redis_plan.selected.active or __redis_check.proxied != []
-    - lookup('cistern.core.spec', 'redis.needs_verification')
-  tags: [always]
+    - name: Verify the deployment and its proxies
+      ansible.builtin.include_tasks: verify.yml
+      when:
+        - inventory_hostname in __redis_plan.selected.active or __redis_check.proxied != []
+        - lookup('cistern.core.spec', 'redis.needs_verification')
+      tags: [always]
 
-- name: Report health problems and the run summary
-  cistern.core.health:
-    strict: "{{ health_strict | default(false) }}"
-  when: not __cistern_in_site | default(false)
-  run_once: true
-  check_mode: false
-  tags: [always, health]
+    - name: Report health problems and the run summary
+      cistern.core.health:
+        strict: "{{ health_strict | default(false) }}"
+      when: not __cistern_in_site | default(false)
+      run_once: true
+      check_mode: false
+      tags: [always, health]

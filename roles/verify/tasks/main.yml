@@ -6,10 +6,12 @@
     __verify_hosts: "{{ lookup('cistern.core.spec', 'verify.hosts') }}"
     __verify_has: "{{ lookup('cistern.core.spec', 'preflight.groups') }}"
   run_once: true
+  vars: {ansible_pipelining: true}
 
 - name: Validate the inventory
   run_once: true
   check_mode: false
+  vars: {ansible_pipelining: true}
   block:
     - name: Validate the Redis variables
       cistern.core.redis_check:
@@ -37,6 +39,7 @@
 
 - name: Check the host
   when: inventory_hostname in __verify_hosts
+  vars: {ansible_pipelining: true}
   block:
     - name: Inspect the host
       cistern.core.observe:

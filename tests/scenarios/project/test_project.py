@@ -2,8 +2,10 @@
 
 import re
 
+import apt_archive
 import pytest
 import redis
+import temporary_files
 from leaks import has_secret
 from messages import Message, extract_messages
 from projects import Project
@@ -105,6 +107,28 @@ def test_role_fails_if_a_when_condition_skips_a_deployment_member(project):
     task = {"include_role": {"name": role["role"]}, "vars": role["vars"], "when": "inventory_hostname != 'h3'"}
     output = project.run([{**play, "tasks": [task]}], fails=True)
     assert Message("ROLE_SKIPPED_ON_MEMBERS", "h3") in extract_messages(output) and count_changes(output) == 0
+
+
+def test_role_writes_no_password_to_a_temporary_file_and_leaves_other_tasks_alone(project, inventory):
+    [host] = apt_archive.read_hosts(inventory, "monitoring")
+    temporary_files.start_watching(host, "sec[r]et}-of-the-project|own-t[a]sk")
+    own_task = {"command": "sh -c 'sleep 1 # own-task'"}
+    project.run([{**build_sentinel_play(timeout=300), "tasks": [own_task]}])
+    assert [path.rpartition("/")[2] for path in temporary_files.list_matches(host)] == ["AnsiballZ_command.py"]
+
+
+def test_requiretty_is_explained_and_its_remedy_works(project, inventory):
+    [host] = apt_archive.read_hosts(inventory, "monitoring")
+    play = build_sentinel_play(timeout=400)
+    without_pipelining = {**play, "vars": {"ansible_ssh_pipelining": False}}
+    rule = "/etc/sudoers.d/requiretty"
+    host.run(f"echo 'Defaults requiretty' > {rule}")
+    try:
+        assert Message("HOST_TERMINAL_REQUIRED") in extract_messages(project.run([play], fails=True))
+        project.run([without_pipelining])
+    finally:
+        project.run([{"hosts": host.name, "become": True, "tasks": [{"command": f"rm {rule}"}]}])
+    assert connect(host.address).config_get("timeout") == {"timeout": "400"}
 
 
 def test_output_of_the_runs_above_contains_no_password(project):

@@ -13,6 +13,7 @@ import sys
 import apt_archive
 import pytest
 import redis
+import temporary_files
 import yaml
 from leaks import count_occurrences, list_encodings
 from messages import Message, extract_messages
@@ -132,6 +133,8 @@ def hosts(inventory):
     hosts["s2"].run(
         "cp -r ~ops/.ssh /root/ && echo PermitRootLogin yes > /etc/ssh/sshd_config.d/0.conf && systemctl reload ssh"
     )
+    for host in hosts.values():
+        temporary_files.start_watching(host, LEAK)
     return hosts
 
 
@@ -207,6 +210,10 @@ def test_log_file_on_the_controller_contains_no_secret(project):
     log = (project.directory / "ansible.log").read_text()
     assert "PLAY RECAP" in log
     assert_no_leak(log)
+
+
+def test_no_temporary_file_has_contained_a_secret(hosts):
+    assert {name: temporary_files.list_matches(host) for name, host in hosts.items()} == {name: [] for name in hosts}
 
 
 def test_hosts_log_by_default_and_the_pattern_finds_secrets(hosts):

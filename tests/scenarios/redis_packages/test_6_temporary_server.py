@@ -30,7 +30,7 @@ __attribute__((constructor)) static void probe(void) {
         pause();
 }
 """
-SCRATCH = "/tmp/cistern-temporary-*"
+SCRATCH = "/run/cistern-temporary-*"
 
 
 def test_temporary_server_is_confined_and_ends_with_its_caller(all_instances, playbook, tmp_path):

@@ -29,7 +29,7 @@ def validate_settings(spec: DesiredServer, names: Iterable[str] = (), load_libra
     `load_libraries` also loads the preloaded libraries, which detects a missing or incompatible one before a restart.
     PostgreSQL 14 cannot do that.
     """
-    with sandbox.create_scratch_directory() as work:
+    with sandbox.create_scratch_directory(fs.find_memory_directory()) as work:
         command = _stage_new_config(spec, work)
         # `postgres -C` knows a library's setting only if a file sets it.
         found = {
