@@ -18,11 +18,14 @@ FIREWALL = "/etc/systemd/system/cistern-firewall.service"
 # Every monitored machine has Cistern's node exporter, its certificate metrics, or both.
 EXPORTERS = "/etc/systemd/system/prometheus-node-exporter.service.d/cistern.conf"
 CERTIFICATE_METRICS = "/etc/systemd/system/cistern-certificates.timer"
+# Blocks the unit of a Redis or Sentinel package until its installation has finished.
+UNCONFIGURED = "/etc/systemd/system/*.service.d/cistern-unconfigured.conf"
 # Files that indicate which of Cistern's services are installed.
 PROGRAMS = (
     FIREWALL,
     EXPORTERS,
     CERTIFICATE_METRICS,
+    UNCONFIGURED,
     "/etc/systemd/system/cistern-pgbouncer-*",
     *("/etc/systemd/system/cistern-cache-*", "/etc/cistern/cache-*", "/var/lib/cistern/cache-warm-data/*/*.jsonl"),
     *("/etc/cistern/cistern-warm.password", "/etc/cistern/cistern-report.password"),

@@ -28,7 +28,7 @@ class Image(RedisInstance):
 
     @property
     def machine(self) -> MachineSettings:
-        return MachineSettings(is_owner=True, is_first=True, unnamed=True, tcp_backlog=0)
+        return MachineSettings(is_owner=True, is_first=True, tcp_backlog=0)
 
     @property
     def apt_files(self) -> list[FileTemplate]:

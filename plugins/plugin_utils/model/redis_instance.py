@@ -23,7 +23,7 @@ from ..cache import acl_rules
 from ..common import repositories
 from ..common.rendering import FileTemplate
 from ..common.results import Register
-from ..redis import certificates, packages, proxies, settings, users
+from ..redis import certificates, installation, packages, proxies, settings, users
 from ..redis.clusters import build_cluster_spec
 from ..redis.conf_syntax import Directives
 from ..redis.deployments import Deployment, Deployments
@@ -76,7 +76,11 @@ class PackageTasks:
     sources_file: str
     # Whether the repository, its key or the version pin differs.
     changes_repository: bool
-    disables_default_instance: bool
+    # The shell commands that dpkg runs before and after its work.
+    block_command: str
+    release_command: str
+    # Whether an interrupted installation has left a unit blocked.
+    is_interrupted: bool
     needs_more_tasks: bool
     is_needed: bool = False
     is_for_sentinel: bool = False
@@ -374,6 +378,9 @@ class RedisHost(Model):
         wrongly_held = packages.find_apt_hold_mismatches(facts.packages, self.spec.package_hold)
         is_pinned = self.spec.version != "" or self.spec.package_hold
         warns_of_versions = self["ansible_check_mode"] and facts.versions_unknown_reason != ""
+        servers = (server, self.flavor.sentinel)
+        new = [name for name in servers if name in missing and name not in facts.packages]
+        is_interrupted = any(installation.format_drop_in_path(name) in facts.programs for name in servers)
         return PackageTasks(
             missing=missing,
             wrongly_held=wrongly_held,
@@ -385,8 +392,10 @@ class RedisHost(Model):
             files=self.apt_files,
             sources_file=APT_SOURCES,
             changes_repository=bool(observed.differing_files),
-            disables_default_instance=server in missing and server not in facts.packages and not self.machine.unnamed,
-            needs_more_tasks=bool(warns_of_versions or is_pinned or wrongly_held or not self.machine.unnamed),
+            block_command=installation.format_block_command(new),
+            release_command=installation.format_release_command(servers),
+            is_interrupted=is_interrupted,
+            needs_more_tasks=bool(warns_of_versions or is_pinned or wrongly_held or is_interrupted),
         )
 
 
@@ -627,9 +636,9 @@ class RedisInstance(RedisHost):
         return [self.flavor.server, *self.common_package_names, *filter(optional.get, optional)]
 
     def plan_instance_packages(self) -> PackageTasks:
-        is_needed = self.machine.is_owner and self.observed.needs_changes["packages"] and not self.is_halted
         tasks = self.plan_package_installation(self.package_names, self.observed)
-        return dataclasses.replace(tasks, is_needed=is_needed)
+        has_work = self.machine.is_owner and (self.observed.needs_changes["packages"] or tasks.is_interrupted)
+        return dataclasses.replace(tasks, is_needed=has_work and not self.is_halted)
 
     def describe_desired_instance_state(self) -> UnrenderedInstance:
         values = {"settings": self.settings}

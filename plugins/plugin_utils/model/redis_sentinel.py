@@ -186,7 +186,7 @@ class Sentinel(RedisHost):
         # On other machines, an instance manages the APT source, the pin and the holds.
         manages_apt = self.machine.is_owner and not self.select_hosts_on_machine(self.check.instances)
         changes_apt = manages_apt and bool(tasks.changes_repository or tasks.wrongly_held)
-        tasks = dataclasses.replace(tasks, is_needed=bool(tasks.missing) or changes_apt)
+        tasks = dataclasses.replace(tasks, is_needed=bool(tasks.missing) or changes_apt or tasks.is_interrupted)
         installed = self.latest.facts.packages.get(self.flavor.sentinel)
         server = self.flavor.server
         if not installed or self.spec.version:

@@ -416,13 +416,11 @@ def describe_machines(spec: Spec, playing: Iterable[str]) -> dict[str, MachineSe
         instances = [each for each in hosts if isinstance(each, Instance)]
         owner = next((each.name for each in hosts if each.name in playing), None)
         firsts = {each.deployment: each.name for each in reversed(instances) if each.name in playing}
-        unnamed = any(not each.instance_name for each in instances)
         backlog = max((each.get_integer("tcp-backlog") for each in instances), default=0)
         for each in hosts:
             found[each.name] = MachineSettings(
                 is_owner=each.name == owner,
                 is_first=each.name in firsts.values(),
-                unnamed=unnamed,
                 tcp_backlog=backlog,
                 has_tls=any(instance.tls != tls.OFF for instance in instances),
             )

@@ -20,8 +20,6 @@ class MachineSettings:
     is_owner: bool
     # Whether it acts for its deployment on this machine. One host in the play does so.
     is_first: bool
-    # Whether any instance on the machine uses the package's default systemd unit.
-    unnamed: bool
     # The highest tcp-backlog of the machine's instances.
     tcp_backlog: int
     # Whether any instance on the machine uses TLS.

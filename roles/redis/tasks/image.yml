@@ -31,7 +31,7 @@
     - name: Install Redis
       ansible.builtin.import_tasks: install.yml
 
-    # The packages of older releases ignore presets.
+    # A build that was interrupted, or an earlier step of it, may have enabled them.
     - name: Disable the services
       ansible.builtin.systemd_service:
         name: "{{ __redis_unit }}"

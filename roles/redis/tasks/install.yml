@@ -10,10 +10,6 @@
     update_cache: true
     cache_valid_time: "{{ 3600 if __redis_apt.has_current_lists else 0 }}"
     allow_change_held_packages: true
-    # The packaged configuration has no password, so a systemd preset keeps new units disabled while dpkg runs.
-    # A package applies presets only at its first installation, which leaves existing servers alone.
-    dpkg_options: "force-confdef,force-confold,pre-invoke={{ __redis_write_preset }},post-invoke=rm -f {{ __redis_preset }}"
-  vars:
-    __redis_preset: /run/systemd/system-preset/00-cistern-redis.preset
-    __redis_write_preset: "mkdir -p {{ __redis_preset | dirname }} && echo 'disable {{ redis_flavor }}-*' > {{ __redis_preset }}"
+    # The packaged configuration has no password. These hooks leave a new unit disabled, and unable to start until it is.
+    dpkg_options: "force-confdef,force-confold,pre-invoke={{ __redis_apt.block_command }},post-invoke={{ __redis_apt.release_command }}"
   when: __redis_apt.missing != [] and (not ansible_check_mode or __redis_apt.unknown_reason == '')

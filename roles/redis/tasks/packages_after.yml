@@ -8,11 +8,10 @@
     - ansible_check_mode
     - __redis_apt.missing != [] and __redis_apt.unknown_reason != ''
 
-- name: Disable the package's default instance, which the inventory does not use
-  ansible.builtin.systemd_service:
-    name: "{{ redis_flavor }}-server.service"
-    enabled: false
-  when: __redis_apt.disables_default_instance and not ansible_check_mode
+- name: Disable and unblock the units of an interrupted installation  # noqa: command-instead-of-shell - the hook of install.yml
+  ansible.builtin.shell: "{{ __redis_apt.release_command }}"
+  changed_when: true
+  when: __redis_apt.is_interrupted
 
 - name: Inspect the installed packages of the instance
   ansible.builtin.include_tasks: {file: machine.yml, apply: {tags: [redis, redis_install]}}

@@ -156,12 +156,11 @@ def test_only_one_instance_on_a_shared_machine_applies_the_machine_wide_settings
     declared = check.describe_machines(build_spec(case), ["a", "b", "c"])
     assert {name: entry.is_owner for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
     assert {name: entry.is_first for name, entry in declared.items()} == {"a": True, "b": False, "c": True}
-    assert {name: entry.unnamed for name, entry in declared.items()} == {"a": True, "b": True, "c": False}
     assert {name: entry.tcp_backlog for name, entry in declared.items()} == {"a": 9000, "b": 9000, "c": 511}
     # With --limit b, b manages the machine, and the other instance on it still counts.
     declared = check.describe_machines(build_spec(case), ["b"])
     assert {name: entry.is_owner for name, entry in declared.items()} == {"a": False, "b": True, "c": False}
-    assert declared["b"].unnamed is True
+    assert declared["a"].tcp_backlog == 9000
 
 
 def deployments(case):
