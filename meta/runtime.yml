@@ -16,6 +16,7 @@ plugin_routing:
     proxy_health: {action_plugin: cistern.core.report}
     redis_backup: {action_plugin: cistern.core.report}
     redis_backup_export: {action_plugin: cistern.core.plain}
+    redis_cluster_sources: {action_plugin: cistern.core.plain}
     redis_health: {action_plugin: cistern.core.plain}
     redis_observe: {action_plugin: cistern.core.plain}
     redis_password: {action_plugin: cistern.core.report}

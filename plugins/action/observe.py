@@ -26,6 +26,7 @@ UNITS = {
     "pgbouncer": "citus",
     "exporters": "monitoring",
     "firewall": "firewall",
+    "bus": "redis",
 }
 # {request for the module backup_probe: the component that installs the settings}
 PROBES = {"backup_probe": "backup", "node_backup_probe": "node"}
@@ -56,6 +57,7 @@ def _needs_unit_changes(name: str, requirements: Variables, observed: HostObserv
         "backup": observed.backup,
         "exporters": observed.exporters,
         "firewall": observed.firewall,
+        "bus": observed.bus,
     }[name]
     return bool(drift and drift.differs)
 

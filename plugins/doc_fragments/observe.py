@@ -13,4 +13,5 @@ options:
   pgbouncer: {description: PgBouncer. Takes the options of M(cistern.core.systemd_units)., type: dict}
   exporters: {description: Monitoring services. Takes the options of M(cistern.core.systemd_units)., type: dict}
   firewall: {description: Firewall rules. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  bus: {description: Rules for the Cluster bus. Takes the options of M(cistern.core.systemd_units)., type: dict}
 """

@@ -36,6 +36,7 @@ node_backup: {description: "C(differs), C(notes), C(health).", type: dict, retur
 pgbouncer: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 exporters: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 firewall: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+bus: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 notes: {description: Differences that Cistern reports but does not change., type: list, returned: success}
 """
 

@@ -95,6 +95,7 @@ options:
     type: bool
     default: false
   checks_exporters: {description: Whether to report exporters that any host can reach., type: bool, default: false}
+  bus_table: {description: The nftables table of a Cluster bus to report if it is missing., type: str, default: ''}
   packages: {description: Packages to check for., type: list, elements: str, default: []}
   claims: {description: Required ports and other resources. A conflict prevents all changes., type: dict}
 """
@@ -109,7 +110,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 steps: {description: "The changes that were made, or would be made in check mode.", type: list, returned: success}
-health: {description: Failed units and exposed exporters., type: list, returned: when observed}
+health: {description: Failed units and exposed ports., type: list, returned: when observed}
 refused: {description: A message for each conflict with O(claims)., type: list, returned: success}
 missing: {description: The O(packages) that are not installed., type: list, returned: success}
 versions_unknown_reason:

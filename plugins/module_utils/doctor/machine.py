@@ -153,7 +153,11 @@ def _is_clock_synchronized() -> bool | None:
 
 
 def list_firewalled_ports() -> list[int]:
-    rules = read_command_output("nft", "--stateless", "list", "table", "inet", "cistern")
+    """Return the ports that the firewall role's table, or the table of a Cluster bus, restricts."""
+    tables = re.findall(
+        r"^table inet (cistern(?:_bus_\S+)?)$", read_command_output("nft", "list", "tables"), re.MULTILINE
+    )
+    rules = "\n".join(read_command_output("nft", "--stateless", "list", "table", "inet", name) for name in tables)
     return [int(port) for port in re.findall(r"tcp dport (\d+) counter reject", rules)]
 
 

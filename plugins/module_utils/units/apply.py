@@ -11,6 +11,7 @@ from ..host.findings import Finding
 from ..host.interruption import require_active_run
 from ..host.steps import WriteFile, apply_steps, require_convergence
 from . import observe, validate
+from .packet_filter import find_open_bus
 from .plan import plan_unit_changes, summarize_steps
 from .sections import keep_other_sections
 from .spec import UnitsSpec
@@ -47,7 +48,7 @@ def converge(
     )
     is_unmanaged = spec.only_if_exists and not fs.exists(spec.only_if_exists)
     if result.refused or is_unmanaged or (spec.requires_packages and missing):
-        return result
+        return result if check_mode else dataclasses.replace(result, health=find_open_bus(spec) or None)
     spec = observe.resolve_removals(spec)
     merged = keep_other_sections(spec)
     state = observe.observe_units(merged)
@@ -78,6 +79,7 @@ def _apply(
         # Skip each `check_command` during verification: newly loaded state may still await confirmation.
         loaded = dataclasses.replace(spec, units=[dataclasses.replace(unit, check_command=[]) for unit in spec.units])
         require_convergence(plan_unit_changes(loaded, observe.observe_units(loaded)))
+    health += [] if steps and check_mode else find_open_bus(spec)
     public = [step.file for step in steps if isinstance(step, WriteFile) and step.file.secret_content is None]
     # The operator's own files may contain secrets.
     before = {**state.files, **dict.fromkeys(state.backup_paths)}

@@ -38,6 +38,7 @@ class HostObservation:
     pgbouncer: Drift | None = None
     exporters: Drift | None = None
     firewall: Drift | None = None
+    bus: Drift | None = None
     notes: list[str] = field(default_factory=list)
     # The action adds these: the requested files that differ, and whether each component needs changes.
     differing_files: list[str] = field(default_factory=list)
@@ -56,6 +57,7 @@ def observe_host(request: HostRequest) -> HostObservation:
         pgbouncer=detect_unit_drift(request.pgbouncer),
         exporters=detect_unit_drift(request.exporters, validates=True),
         firewall=detect_unit_drift(request.firewall, validates=True),
+        bus=detect_unit_drift(request.bus),
         facts=facts.gather_host_facts(request.packages, request.files, request.claims),
     )
 
@@ -69,6 +71,7 @@ def detect_unit_drift(spec: UnitsSpec | None, validates: bool = False) -> Drift 
         return None
     # Import lazily: other hosts would compile these files for nothing.
     from . import observe, validate
+    from .packet_filter import find_open_bus
     from .plan import plan_unit_changes
     from .sections import keep_other_sections
 
@@ -85,7 +88,9 @@ def detect_unit_drift(spec: UnitsSpec | None, validates: bool = False) -> Drift 
     checks = validate.select_validation_commands(spec, steps) if validates else []
     return Drift(
         differs=bool(steps),
-        health=observe.find_failed_units(spec) + observe.find_exposed_exporters(spec),
+        health=observe.find_failed_units(spec)
+        + observe.find_exposed_exporters(spec)
+        + ([] if steps else find_open_bus(spec)),
         refusals=validate.list_failures(checks, spec.files),
         differences=describe_steps(steps),
     )

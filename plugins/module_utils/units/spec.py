@@ -69,6 +69,7 @@ class UnitsSpec:
     checks: list[Check] = field(default_factory=list)
     requires_packages: bool = False
     checks_exporters: bool = False
+    bus_table: str = ""
     packages: list[str] = field(default_factory=list)
     claims: Annotated[Claims, OPAQUE] | None = None
     removals: list[Removal] = field(default_factory=list)
@@ -89,3 +90,4 @@ class HostRequest:
     pgbouncer: UnitsSpec | None = None
     exporters: UnitsSpec | None = None
     firewall: UnitsSpec | None = None
+    bus: UnitsSpec | None = None

@@ -30,6 +30,8 @@ class Register(str, enum.Enum):
     REDIS_OBSERVED = "__redis_observed"
     REDIS_PLAN = "__redis_plan"
     REDIS_CONFIGURED = "__redis_configured"
+    REDIS_BUS_SOURCES = "__redis_bus_sources"
+    REDIS_BUS_RESTRICTED = "__redis_bus_restricted"
     REDIS_RESTARTED = "__redis_restarted"
     REDIS_CONNECTIONS_VERIFIED = "__redis_connections_verified"
     REDIS_VERIFIED = "__redis_verified"

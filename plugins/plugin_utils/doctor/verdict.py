@@ -207,6 +207,8 @@ def _read_citus_findings(results: Results, host: str) -> Iterator[Finding]:
 def _read_unit_findings(results: Results, host: str) -> Iterator[Finding]:
     for part, register in UNITS.items():
         yield from _read_latest(results, host, [register], part, [Register.OBSERVED]) or []
+    inspections = [Register.REDIS_OBSERVED, Register.OBSERVED]
+    yield from _read_latest(results, host, [Register.REDIS_BUS_RESTRICTED], "bus", inspections) or []
 
 
 def _read_latest(

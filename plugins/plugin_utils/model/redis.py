@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from ansible.errors import AnsibleError
 
@@ -29,6 +29,9 @@ from . import firewall
 from .redis_backup import Backup
 from .redis_instance import Outcome, RedisHost, RedisInstance
 from .redis_sentinel import Sentinel
+
+if TYPE_CHECKING:
+    from .redis_bus import Bus
 
 M = TypeVar("M", bound=RedisHost)
 
@@ -106,6 +109,9 @@ class RemovalTasks:
     has_failed: bool
     instance: InstanceRemoval | None = None
     backup: UnitsSpec | None = None
+    bus: UnitsSpec | None = None
+    # Whether this host stays, and must stop admitting the removed nodes to its Cluster bus.
+    restricts_bus: bool = False
     sentinel: SentinelRemoval | None = None
     start_guard_files: list[File] = field(default_factory=list)
     # The removed instances on unreachable hosts, if this host checks them for its deployment.
@@ -121,6 +127,12 @@ class RotationProgress:
     is_timed: bool
     unreached_applications: list[str]
     has_restarted_applications: bool
+
+
+def _load_bus(variables: HostVariables) -> Bus:
+    from .redis_bus import Bus  # Only a cluster needs it.
+
+    return Bus(variables)
 
 
 def build_host_inspection_options(variables: HostVariables) -> dict[str, object]:
@@ -145,6 +157,8 @@ def build_host_inspection_options(variables: HostVariables) -> dict[str, object]
         requirements |= dict.fromkeys(
             ("packages", "instance"), instance.describe_required_packages(instance.package_names)
         )
+        if instance.mode.has_slots:
+            request["bus"], requirements["bus"] = _load_bus(variables).describe_declared_rules(), {}
         if instance.is_backed_up:
             request["backup"], requirements["backup"] = instance.describe_systemd_units(), {}
             request["backup_probe"] = instance.describe_probe()
@@ -323,6 +337,8 @@ def plan_removal(variables: HostVariables) -> RemovalTasks:
         has_failed=has_failed,
         instance=_describe_instance_removal(instance) if is_leaving else None,
         backup=instance.describe_systemd_units(is_removed=True) if is_leaving and instance.is_backed_up else None,
+        bus=_load_bus(variables).describe_removal() if is_leaving and instance.mode.has_slots else None,
+        restricts_bus=stays and bool(instance.deployment.bus_sources),
         sentinel=_describe_sentinel_removal(Sentinel(variables)) if instance.host in leaving.sentinels else None,
         start_guard_files=[instance.start_guard_file] if stays and instance.deployment.traits.linked else [],
         lost=[
@@ -406,6 +422,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "packages": _bind(RedisInstance, RedisInstance.plan_instance_packages),
     "certificates": _bind(RedisInstance, RedisInstance.plan_instance_certificates),
     "rollout": _bind(RedisInstance, RedisInstance.plan_reconfiguration_and_restart),
+    "bus": lambda variables: _load_bus(variables).describe_rules(),
     "restart": _bind(RedisInstance, RedisInstance.plan_rolling_restart),
     "sentinel": _bind(Sentinel, Sentinel.describe_desired_sentinel_state),
     "sentinel_observation": build_sentinel_inspection_options,

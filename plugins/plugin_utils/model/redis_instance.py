@@ -108,6 +108,10 @@ class Rollout:
     """The conditions of tasks/configure.yml and tasks/replication.yml."""
 
     configures: bool
+    is_halted: bool
+    # Whether tasks/high_availability.yml has a task for this instance.
+    needs_more_tasks: bool
+    restricts_bus: bool
     settles: bool
     forms_cluster: bool
     waits_for_sync: bool
@@ -728,9 +732,14 @@ class RedisInstance(RedisHost):
         ):
             has_changes = False  # No server exists that could be waited for.
         has_restarts = (self.has_rolling_restart_policy or self.has_failed_start) and bool(pending)
+        settles = (has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending
+        restricts_bus = is_active and bool(self.deployment.bus_sources or self.observed.needs_changes.get("bus"))
         return Rollout(
             configures=is_active and differs,
-            settles=(has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending,
+            is_halted=not is_active,
+            needs_more_tasks=settles or restricts_bus,
+            restricts_bus=restricts_bus,
+            settles=settles,
             forms_cluster=is_active and self.mode.has_slots and self.is_leader,
             # The failed member may be the primary, and a timeout would prevent the revert in tasks/rolling_restart.yml.
             waits_for_sync=is_active and self.mode.replicated and (own.changed or awaits_replicas),

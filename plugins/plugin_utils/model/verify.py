@@ -148,6 +148,7 @@ class Verification(Model):
             "cache": observed.cache,
             "monitoring": observed.exporters,
             "firewall": observed.firewall,
+            "cluster_bus": observed.bus,
         }
         yield from (self._compare_drift(name, drift) for name, drift in parts.items() if drift)
         for name, key in (("redis_backup", "backup_left"), ("firewall", "firewall_left")):

@@ -10,6 +10,7 @@ from ...module_utils.host.formatting import format_count
 from ...module_utils.redis.cluster import placement
 from ...module_utils.redis.cluster.spec import Member
 from ..common.validation import parse_integer_or_default
+from .cluster_bus import find_invalid_sources
 from .deployments import Deployment
 from .reporting import affect
 from .spec import BUS_PORT_OFFSET, DeploymentSpec, Instance
@@ -30,6 +31,7 @@ def validate_cluster(deployment: Deployment, spec: DeploymentSpec) -> Iterator[F
         return
     for instance, node in zip(spec.instances, nodes):
         yield from _validate_instance(deployment, instance, node)
+        yield from find_invalid_sources(instance)
     wanted = placement.compute_primary_count(len(nodes), replicas)
     if wanted < MIN_PRIMARIES:
         yield Finding(
@@ -56,14 +58,14 @@ def _find_risks(deployment: Deployment, spec: DeploymentSpec) -> Iterator[Findin
         )
     for warning in check_failure_timeout(first.get_integer("cluster-node-timeout")):
         yield warning.about(first.locate("cluster-node-timeout"))
-    ports = sorted({str(node.bus_port) for each, node in zip(spec.instances, nodes) if not each.has_firewall})
+    ports = sorted({str(node.bus_port) for each, node in zip(spec.instances, nodes) if each.firewall is False})
     # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
     if ports and not deployment.has_tls_between_servers:
         yield Finding(
             "CLUSTER_BUS_UNPROTECTED",
             f"the cluster bus has no authentication, so any host that can reach port {' or '.join(ports)} of a node "
             "can join and take over slots",
-            "Set cistern_firewall: true, or restrict the port yourself (docs/infrastructure/firewall.md)",
+            "Remove cistern_firewall: false, or restrict the port yourself (docs/infrastructure/firewall.md)",
         )
     if deployment.replicas == 0:
         machines = len({node.machine for node in nodes})

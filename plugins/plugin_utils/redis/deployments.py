@@ -41,6 +41,8 @@ class Deployment(topology.Deployment):
     rebalance: bool = False
     leaving: list[Member] = field(default_factory=list)
     gone: list[str] = field(default_factory=list)
+    # {host: its source addresses in the inventory}, if a node restricts its bus without the firewall role.
+    bus_sources: dict[str, list[str]] = field(default_factory=dict)
 
     @property
     def has_tls(self) -> bool:
@@ -148,6 +150,7 @@ def _describe(spec: DeploymentSpec, level: str, clients: str) -> Deployment:
             cluster_nodes=list(map(_describe_cluster_node, spec.instances, nodes)),
             replicas=spec.first.cluster_replicas,
             rebalance=spec.first.auto_rebalance,
+            bus_sources=_list_bus_sources(spec),
         )
     if level == tls.OFF:
         return described
@@ -158,6 +161,13 @@ def _describe(spec: DeploymentSpec, level: str, clients: str) -> Deployment:
         tls_settings=ciphers,
         is_disabling_tls=spec.first.tls == tls.OFF,
     )
+
+
+def _list_bus_sources(spec: DeploymentSpec) -> dict[str, list[str]]:
+    from .cluster_bus import list_declared_sources  # Only a cluster needs it.
+
+    is_needed = any(each.firewall is None for each in spec.instances)
+    return {each.name: list_declared_sources(each) for each in spec.instances if is_needed}
 
 
 def _describe_node(server: Instance | Sentinel, level: str) -> Node:

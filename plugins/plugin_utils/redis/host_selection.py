@@ -32,7 +32,9 @@ def select_hosts(
     differing = (
         each.name
         for each in instances
-        if _needs_changes(observed, each.name, "instance") or each.deployment in clusters
+        if _needs_changes(observed, each.name, "instance")
+        or _has_bus_drift(observed, each.name)
+        or each.deployment in clusters
     )
     changing = _add_related_instances(instances, differing)
     sentinels = {
@@ -71,7 +73,7 @@ def _select_health_check_hosts(
     may_recover = (
         changes_cluster
         or any(each.may_recover for each in reports.values())
-        or any(each.needs_changes.get(part) for each in results for part in ("sentinel", "firewall"))
+        or any(each.needs_changes.get(part) for each in results for part in ("sentinel", "firewall", "bus"))
     )
     if is_unavailable and not may_recover:
         return dict.fromkeys(reports, SECONDS_UNCHANGED)
@@ -81,6 +83,10 @@ def _select_health_check_hosts(
 
 def _needs_changes(observed: Observed, host: str, part: str) -> bool:
     return result.needs_changes.get(part, True) if (result := observed[host]) else True
+
+
+def _has_bus_drift(observed: Observed, host: str) -> bool:
+    return bool((result := observed[host]) and result.needs_changes.get("bus"))
 
 
 def _add_related_instances(instances: Iterable[Instance], hosts: Iterable[str]) -> set[str]:

@@ -225,8 +225,9 @@ class Host:
         return self.variables.inventory.read(self.name, "redis", ("redis_",), LAYERS)
 
     @cached_property
-    def has_firewall(self) -> bool:
-        return bool(self.variables.get_optional_boolean("cistern_firewall"))
+    def firewall(self) -> bool | None:
+        """cistern_firewall. If it is not set, only the Cluster bus is restricted."""
+        return self.variables.get_optional_boolean("cistern_firewall")
 
     @cached_property
     def repository(self) -> repositories.Repository | None:

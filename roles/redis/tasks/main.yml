@@ -49,7 +49,7 @@
       ansible.builtin.include_tasks: high_availability.yml
       when:
         - inventory_hostname in __redis_plan.selected.hosts
-        - inventory_hostname in __redis_plan.selected.sentinels or lookup('cistern.core.spec', 'redis.rollout').settles
+        - inventory_hostname in __redis_plan.selected.sentinels or lookup('cistern.core.spec', 'redis.rollout').needs_more_tasks
       tags: [always]
 
     - name: Configure the backups

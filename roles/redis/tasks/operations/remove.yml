@@ -92,6 +92,16 @@
         password: "{{ redis_password }}"
       when: __redis_removal.changes_cluster and not ansible_check_mode
 
+    - name: Remove the rules for the Cluster bus of the stopped instance
+      cistern.core.systemd_units:
+        service: "{{ __redis_removal.bus }}"
+      when: __redis_removal.bus is not none
+
+    - name: Stop admitting the removed nodes to the Cluster bus
+      ansible.builtin.include_tasks: {file: ../cluster_bus.yml, apply: {tags: [redis, redis_remove]}}
+      vars: {__redis_removes_members: true}
+      when: __redis_removal.restricts_bus
+
     - name: Update the list of peers that each instance compares its data with before it starts
       cistern.core.managed_files:
         files: "{{ __redis_removal.start_guard_files }}"

@@ -185,7 +185,6 @@ backup_rejects_local_repository_for_cluster:
   errors:
     - [BACKUP_REPOSITORY_NOT_SHARED, cache, /srv/backup]
   warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache]
     - [CLUSTER_NO_REPLICAS, cache]
 
 backup_rejects_login_that_restic_would_log:

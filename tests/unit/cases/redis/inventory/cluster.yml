@@ -19,8 +19,6 @@ cluster_accepts_six_nodes_on_three_machines:
     c2:
       machine: 10.0.0.3
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_bus_port_above_65535:
   common: {redis_mode: cluster, redis_password: long.enough.for.all}
@@ -45,8 +43,6 @@ cluster_rejects_bus_port_above_65535:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [CLUSTER_BUS_PORT_INVALID, cache, redis_port, a1, 70000, 10000, 55535, cluster-port, '7.0']
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 70000, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_bus_port_used_by_other_instance:
   common: {redis_mode: cluster, redis_password: long.enough.for.all}
@@ -71,8 +67,6 @@ cluster_rejects_bus_port_used_by_other_instance:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [REDIS_PORT_DUPLICATE, redis_port, cluster-port, [16379, a1, 10.0.0.1], '[a1, a2]']
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 26379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_custom_announce_ip:
   common:
@@ -100,8 +94,6 @@ cluster_rejects_custom_announce_ip:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [REDIS_DIRECTIVE_MANAGED, cluster-announce-ip, redis_config, redis_address]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_differing_passwords:
   common: {redis_mode: cluster, redis_password: long.enough.for.all}
@@ -126,8 +118,6 @@ cluster_rejects_differing_passwords:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380, redis_password: another.one.of.one.host}
   errors:
     - [VAR_DIFFERS_BETWEEN_HOSTS, cache, redis_password, group_vars]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_disabled_migrate_command:
   common:
@@ -155,8 +145,6 @@ cluster_rejects_disabled_migrate_command:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [REDIS_RENAME_REQUIRED_COMMAND, rename-command, redis_group_config, MIGRATE]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_multiple_databases:
   common:
@@ -184,8 +172,6 @@ cluster_rejects_multiple_databases:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [CLUSTER_MULTIPLE_DATABASES, cache, databases, redis_config, 0]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_only_declared_directives_too_new_for_server:
   # Baseline directives that the server does not support are omitted instead.
@@ -200,7 +186,6 @@ cluster_rejects_only_declared_directives_too_new_for_server:
   errors:
     - [REDIS_DIRECTIVE_TOO_NEW, cluster-ping-interval, redis_host_config, ['7.2', '7.0'], '[c]']
   warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
     - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]
 
 cluster_rejects_replacement_of_unknown_host:
@@ -226,8 +211,6 @@ cluster_rejects_replacement_of_unknown_host:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [CLUSTER_REPLACED_HOST_UNKNOWN, cache, redis_cluster_replaces, z9, a1]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_replicaof:
   common:
@@ -255,8 +238,6 @@ cluster_rejects_replicaof:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [REDIS_DIRECTIVE_MANAGED, replicaof, redis_config]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_standalone_mode_on_first_host:
   common: {redis_mode: cluster, redis_password: long.enough.for.all}
@@ -287,8 +268,6 @@ cluster_rejects_two_machines:
       says: {redis_address: 10.0.0.2, redis_instance: third, redis_port: 6381}
   errors:
     - [CLUSTER_TOO_FEW_MACHINES, cache, [3, 2, 10.0.0.1]]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 16381, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_rejects_two_primaries:
   common: {redis_mode: cluster, redis_password: long.enough.for.all}
@@ -334,8 +313,6 @@ cluster_rejects_unsatisfiable_min_replicas_to_write:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [REDIS_MIN_REPLICAS_UNSATISFIABLE, cache, min-replicas-to-write, redis_group_config, redis_cluster_replicas, [2, 1]]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_warns_of_disabled_persistence:
   common:
@@ -363,7 +340,6 @@ cluster_warns_of_disabled_persistence:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   warnings:
     - [REDIS_PERSISTENCE_DISABLED, cache, appendonly, cluster-node-timeout]
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_warns_of_missing_replicas:
   common: {redis_mode: cluster, redis_password: long.enough.for.all, redis_cluster_replicas: 0}
@@ -378,7 +354,6 @@ cluster_warns_of_missing_replicas:
       machine: 10.0.0.3
       says: {redis_address: 10.0.0.3}
   warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
     - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]
 
 cluster_warns_of_replica_in_same_zone_as_primary:
@@ -404,7 +379,6 @@ cluster_warns_of_replica_in_same_zone_as_primary:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380, redis_zone: y}
   warnings:
     - [CLUSTER_REPLICA_SAME_ZONE, cache, redis_zone, [b2, a1, 33 %]]
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 16380, 'cistern_firewall: true', docs/infrastructure/firewall.md]
 
 cluster_warns_of_short_node_timeout:
   common: {redis_mode: cluster, redis_cluster_replicas: 0, redis_config: {cluster-node-timeout: 10}}
@@ -414,7 +388,6 @@ cluster_warns_of_short_node_timeout:
     c: {machine: 10.0.0.3}
   warnings:
     - [REDIS_FAILURE_TIMEOUT_SHORT, cache, cluster-node-timeout, redis_config, 10, 1000]
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: true', docs/infrastructure/firewall.md]
     - [CLUSTER_NO_REPLICAS, cache, redis_cluster_replicas, 0, 3, 1/3]
 
 rejects_redis_replace_outside_cluster_mode:
@@ -422,3 +395,36 @@ rejects_redis_replace_outside_cluster_mode:
   hosts: {a: {machine: 10.0.0.1}, b: {machine: 10.0.0.2}, c: {machine: 10.0.0.3, says: {redis_cluster_replaces: a}}}
   errors:
     - [REDIS_REPLACE_NEEDS_CLUSTER, redis_cluster_replaces, redis_mode, cluster, cistern.core.redis_remove, '[c]']
+
+cluster_warns_of_an_open_bus_if_the_firewall_is_disabled:
+  common: {redis_mode: cluster, redis_password: long.enough.for.all, redis_cluster_replicas: 0, cistern_firewall: false}
+  hosts:
+    a:
+      machine: 10.0.0.1
+      says: {redis_address: 10.0.0.1, firewall_source_addresses: [192.0.2.0/24]}
+    b:
+      machine: 10.0.0.2
+      says: {redis_address: 10.0.0.2}
+    c:
+      machine: 10.0.0.3
+      says: {redis_address: 10.0.0.3}
+  warnings:
+    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: false', docs/infrastructure/firewall.md]
+    - [CLUSTER_NO_REPLICAS]
+
+cluster_rejects_an_invalid_source_address:
+  common: {redis_mode: cluster, redis_password: long.enough.for.all, redis_cluster_replicas: 0}
+  hosts:
+    a:
+      machine: 10.0.0.1
+      says: {redis_address: 10.0.0.1, firewall_source_addresses: [gateway.example.com]}
+    b:
+      machine: 10.0.0.2
+      says: {redis_address: 10.0.0.2}
+    c:
+      machine: 10.0.0.3
+      says: {redis_address: 10.0.0.3}
+  errors:
+    - [FIREWALL_INVALID_NETWORK, firewall_source_addresses, gateway.example.com]
+  warnings:
+    - [CLUSTER_NO_REPLICAS]

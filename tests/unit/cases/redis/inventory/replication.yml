@@ -106,7 +106,6 @@ rejects_external_primary_in_cluster_mode:
   errors:
     - [REDIS_SOURCE_UNSUPPORTED, redis_external_primary]
   warnings:
-    - [CLUSTER_BUS_UNPROTECTED]
     - [CLUSTER_NO_REPLICAS]
 
 rejects_external_primary_with_ca_path_and_without_own_tls:

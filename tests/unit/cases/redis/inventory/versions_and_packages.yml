@@ -45,8 +45,6 @@ refuses_cluster_with_both_flavors:
     f: {machine: 10.0.0.6}
   errors:
     - [REDIS_FLAVOR_INCOMPATIBLE, cache]
-  warnings:
-    - [CLUSTER_BUS_UNPROTECTED]
 
 refuses_machine_wide_variables_that_differ_on_one_machine:
   hosts:

@@ -1,0 +1,108 @@
+"""Find the address from which this machine's connections reach each cluster node. NAT and routing determine it.
+
+A node reports the address of a client that has logged in, so only a holder of the password can get one admitted.
+"""
+
+from __future__ import annotations
+
+import re
+import socket
+from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, field
+
+from ...host.endpoint import normalize_ip
+from ...host.errors import Refused
+from ...host.findings import Finding
+from ...host.records import Secret
+from .. import connection, topology
+from ..connection import Client, RedisError, WrongPassword
+from .spec import ClusterSpec, Member
+
+ERRORS = (OSError, RedisError, WrongPassword)
+
+
+@dataclass(frozen=True)
+class SourcesOptions:
+    """The options of the module redis_cluster_sources, which documents them."""
+
+    host: str
+    cluster: ClusterSpec
+    password: Secret
+    hosts_in_play: list[str]
+
+
+@dataclass(frozen=True)
+class Sources:
+    """The result of the module redis_cluster_sources, which documents it."""
+
+    seen_as: dict[str, str] = field(default_factory=dict)
+    node_addresses: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class _View:
+    """What one node reports."""
+
+    client_address: str | None
+    node_addresses: list[str]
+
+
+def find_sources(options: SourcesOptions) -> Sources:
+    """Query all nodes. Raises Refused if the bus of a running node outside the play rejects this machine."""
+    nodes = options.cluster.nodes
+    with ThreadPoolExecutor() as pool:
+        answers = pool.map(lambda node: _query_node(node, options.password), nodes)
+        views = {node.host: view for node, view in zip(nodes, answers) if view}
+    excluded = [node for node in nodes if node.host in views and node.host not in options.hosts_in_play]
+    if rejecting := [node.host for node in excluded if _is_rejected_by_bus(node)]:
+        raise Refused(
+            Finding(
+                "CLUSTER_BUS_REJECTS_NODE",
+                f"the cluster bus of {', '.join(rejecting)} does not admit {options.host}, and this run cannot change "
+                "the rules there",
+                "Rerun with all nodes of the cluster, without --limit",
+            )
+        )
+    return Sources(
+        seen_as={host: view.client_address for host, view in views.items() if view.client_address},
+        node_addresses=sorted({address for view in views.values() for address in view.node_addresses}),
+    )
+
+
+def _query_node(node: Member, password: str) -> _View | None:
+    try:
+        client = connection.connect_remote(node.address, node.port, [password], topology.TIMEOUT)
+    except ERRORS:
+        return None
+    try:
+        return _View(_query_client_address(client), parse_node_addresses(client.execute_command("CLUSTER", "NODES")))
+    except ERRORS:
+        return None
+    finally:
+        client.close()
+
+
+def _query_client_address(client: Client) -> str | None:
+    number = client.execute_command("CLIENT", "ID")
+    try:
+        clients = client.execute_command("CLIENT", "INFO")
+    except RedisError:  # Redis 6.0
+        clients = client.execute_command("CLIENT", "LIST", "TYPE", "normal")
+    found = re.search(rf"^id={number} addr=\[?(\S+?)\]?:\d+ ", clients, re.MULTILINE)
+    return normalize_ip(found[1]) if found else None
+
+
+def parse_node_addresses(text: str) -> list[str]:
+    """Return the IP address of each node in a reply to CLUSTER NODES, except those that have not joined yet."""
+    rows = [line.split() for line in text.splitlines()]
+    endpoints = [row[1].partition("@")[0] for row in rows if "handshake" not in row[2]]
+    return [address for each in endpoints if (address := normalize_ip(each.rpartition(":")[0]))]
+
+
+def _is_rejected_by_bus(node: Member) -> bool:
+    """Cistern's rules reset a connection. A timeout has another cause, which a run with more hosts would not remove."""
+    try:
+        socket.create_connection((node.address, node.bus_port), timeout=topology.TIMEOUT).close()
+    except OSError as error:
+        return isinstance(error, ConnectionRefusedError)
+    return False
