@@ -36,6 +36,7 @@ node_addresses:
   type: list
   elements: str
   returned: success
+live_addresses: {description: Those that some node considers up., type: list, elements: str, returned: success}
 """
 
 OPTIONS = SourcesOptions

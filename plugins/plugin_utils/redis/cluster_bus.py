@@ -69,9 +69,10 @@ def plan_admission(
     # A host has supplied this text.
     seen = {member: address for member, text in seen.items() if (address := normalize_ip(text))}
     observed = {member: "" if address in declared[member] else address for member, address in seen.items()}
-    known = {*leaving.values(), *(source for sources in declared.values() for source in sources)}
+    known = {source for sources in declared.values() for source in sources}
     nodes = list_own_addresses(address for result in results.values() for address in result.node_addresses)
-    undeclared = sorted({*nodes} - known)
-    # These nodes run no task. Their announced addresses are enough unless the network translates addresses.
-    has_unknown_sources = bool(leaving or undeclared) and any(observed.values())
+    undeclared = sorted({*nodes} - known - {*leaving.values()})
+    # Undeclared and leaving nodes run no task. Their announced addresses are enough unless the network translates them.
+    live = {address for result in results.values() for address in result.live_addresses}
+    has_unknown_sources = bool(live - known) and any(observed.values())
     return Admission(observed, undeclared, is_complete=observed.keys() == declared.keys() and not has_unknown_sources)

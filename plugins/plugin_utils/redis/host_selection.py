@@ -33,7 +33,7 @@ def select_hosts(
         each.name
         for each in instances
         if _needs_changes(observed, each.name, "instance")
-        or _has_bus_drift(observed, each.name)
+        or _needs_bus_changes(observed, each.name, deployments[each.deployment])
         or each.deployment in clusters
     )
     changing = _add_related_instances(instances, differing)
@@ -85,8 +85,12 @@ def _needs_changes(observed: Observed, host: str, part: str) -> bool:
     return result.needs_changes.get(part, True) if (result := observed[host]) else True
 
 
-def _has_bus_drift(observed: Observed, host: str) -> bool:
-    return bool((result := observed[host]) and result.needs_changes.get("bus"))
+def _needs_bus_changes(observed: Observed, host: str, deployment: Deployment) -> bool:
+    """A lost link may mean that the node's source address has changed, which only the role's tasks can find out."""
+    report = get_instance_report(observed, host)
+    links = report.node.entries.values() if report and report.node and deployment.bus_sources else ()
+    has_drift = bool((result := observed[host]) and result.needs_changes.get("bus"))
+    return has_drift or not all(each.connected for each in links)
 
 
 def _add_related_instances(instances: Iterable[Instance], hosts: Iterable[str]) -> set[str]:

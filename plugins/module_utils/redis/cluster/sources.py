@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 import socket
+from collections.abc import Collection
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 
@@ -19,6 +20,7 @@ from ..connection import Client, RedisError, WrongPassword
 from .spec import ClusterSpec, Member
 
 ERRORS = (OSError, RedisError, WrongPassword)
+FAILURE_FLAGS = ("fail", "fail?")
 
 
 @dataclass(frozen=True)
@@ -37,6 +39,7 @@ class Sources:
 
     seen_as: dict[str, str] = field(default_factory=dict)
     node_addresses: list[str] = field(default_factory=list)
+    live_addresses: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -44,7 +47,8 @@ class _View:
     """What one node reports."""
 
     client_address: str | None
-    node_addresses: list[str]
+    # Its reply to CLUSTER NODES.
+    nodes: str
 
 
 def find_sources(options: SourcesOptions) -> Sources:
@@ -63,9 +67,11 @@ def find_sources(options: SourcesOptions) -> Sources:
                 "Rerun with all nodes of the cluster, without --limit",
             )
         )
+    replies = "\n".join(view.nodes for view in views.values())
     return Sources(
         seen_as={host: view.client_address for host, view in views.items() if view.client_address},
-        node_addresses=sorted({address for view in views.values() for address in view.node_addresses}),
+        node_addresses=parse_node_addresses(replies),
+        live_addresses=parse_node_addresses(replies, FAILURE_FLAGS),
     )
 
 
@@ -75,7 +81,7 @@ def _query_node(node: Member, password: str) -> _View | None:
     except ERRORS:
         return None
     try:
-        return _View(_query_client_address(client), parse_node_addresses(client.execute_command("CLUSTER", "NODES")))
+        return _View(_query_client_address(client), client.execute_command("CLUSTER", "NODES"))
     except ERRORS:
         return None
     finally:
@@ -92,11 +98,11 @@ def _query_client_address(client: Client) -> str | None:
     return normalize_ip(found[1]) if found else None
 
 
-def parse_node_addresses(text: str) -> list[str]:
-    """Return the IP address of each node in a reply to CLUSTER NODES, except those that have not joined yet."""
-    rows = [line.split() for line in text.splitlines()]
-    endpoints = [row[1].partition("@")[0] for row in rows if "handshake" not in row[2]]
-    return [address for each in endpoints if (address := normalize_ip(each.rpartition(":")[0]))]
+def parse_node_addresses(text: str, excluded_flags: Collection[str] = ()) -> list[str]:
+    """Return the IP addresses in replies to CLUSTER NODES, except those of nodes that have not joined yet."""
+    rows = [row for row in map(str.split, text.splitlines()) if len(row) > 2]
+    joined = [row[1] for row in rows if {"handshake", *excluded_flags}.isdisjoint(row[2].split(","))]
+    return sorted({address for each in joined if (address := normalize_ip(each.partition("@")[0].rpartition(":")[0]))})
 
 
 def _is_rejected_by_bus(node: Member) -> bool:

@@ -185,6 +185,9 @@ def _check_bus_reachability(case: Diagnosis, cluster: Cluster) -> Iterator[Docto
             evidence = {"unreachable from": join_names(peers), "flags": join_names(flags)}
             text = f"{node.host} is running, but other nodes cannot reach its cluster bus on port {node.bus_port}."
             causes = case.blame_firewall(node.host) if responds else {}
+            machine = case.evidence[node.host].machine
+            if responds and machine and node.bus_port in machine.firewalled_ports:
+                evidence["Cistern's rules"] = "if a node's source address has changed, run cistern.core.redis"
             fix = format_port_test_command(f"{node.address} {node.bus_port}")
             yield case.make_finding("CLUSTER_BUS_BLOCKED", [*peers][0], text, {**evidence, **causes}, fix)
 
