@@ -80,6 +80,9 @@ def check_availability(spec: HealthSpec) -> HealthResult:
 
 def query_state(spec: HealthSpec) -> AvailabilityState:
     deployment = spec.members
+    if deployment.traits.has_slots:
+        # On Python 3.9, a thread can see a partial module while another imports it from Ansible's archive.
+        from ..cluster import observe  # noqa: F401 - _query_instance() imports from it
     with ThreadPoolExecutor(max_workers=16) as pool:
         instances = pool.map(lambda node: _query_instance(spec, node), deployment.nodes)
         sentinels = pool.map(lambda node: _query_sentinel(spec, node), deployment.sentinels)
