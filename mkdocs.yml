@@ -90,6 +90,7 @@ nav:
           - recovery/redis-backup.md
           - recovery/redis-restore.md
           - recovery/redis-data-files.md
+          - recovery/redis-incomplete.md
           - recovery/citus-backup.md
           - recovery/citus-restore.md
           - recovery/citus-copy.md

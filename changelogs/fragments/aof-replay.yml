@@ -7,3 +7,7 @@ changed:
   - >-
     With `appendonly` and your own `aclfile`, a run refuses a `default` user that lacks keys or write commands while other users can write, because
     a restart would drop those writes. Give `default` the rules `~* +@all`, and move its clients to a user in `redis_users`.
+added:
+  - >-
+    Runs, reboots and the doctor report a Redis server that skipped commands of its AOF, with `REDIS_DATA_INCOMPLETE`, and state whether the AOF can
+    still return them. A planned restart compares the data before and after. See `docs/recovery/redis-incomplete.md`.

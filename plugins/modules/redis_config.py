@@ -21,6 +21,7 @@ description:
   - The installed server validates the new redis.conf before it replaces the old one.
   - Enables or disables AOF at runtime, never by a restart, so that no key is lost.
   - A setting that would evict keys, block writes or reduce durability requires O(confirm). A copy of the data is kept.
+  - A server that starts without all of its data is stopped again, before it replaces its files.
   - A restart requires a successful save. A configuration with which the server does not start is rolled back.
   - Used through the action plugin of the same name, which renders the files.
 author: Cistern (@cistern)
@@ -77,6 +78,7 @@ options:
     description:
       - V(change) applies everything except a restart, and returns the changes that require one in RV(pending).
       - V(join) waits until a replica has synchronized with its primary.
+      - V(keep) suspends snapshots and AOF rewrites on a server that has started without all of its data.
       - V(protect) raises C(min-replicas-to-write) if V(change) has postponed that; see RV(awaits_replicas).
       - V(verify) tests new connections to the other members, and fails if one is refused.
       - V(restart) restarts the instance if necessary, as part of a rolling restart. Before and after, it waits until
@@ -84,7 +86,7 @@ options:
       - V(revert) restores the files with which the running server can start again, after another member failed to
         start. It does not restart the server.
     type: str
-    choices: [change, join, protect, restart, revert, verify]
+    choices: [change, join, keep, protect, restart, revert, verify]
     default: change
   force_restart: {description: Whether to restart even if no change requires it., type: bool, default: false}
   deployment:

@@ -16,7 +16,7 @@ from ..host.endpoint import convert_to_connect_address
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
 from ..host.programs import SizeDrop
-from ..redis import acl, configuration, flavors, health, source, temporary_server
+from ..redis import acl, configuration, flavors, health, incomplete, source, temporary_server
 from ..redis.availability.health import find_problems
 from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.connection import parse_pairs
@@ -139,6 +139,8 @@ class RedisState(service.ServerState):
     users: dict[str, AclUser] = field(default_factory=dict)
     # The rules that a run would give back to the user `default`.
     revoked_rules: list[str] = field(default_factory=list)
+    # What the server has lacked since its last start.
+    loss: incomplete.Loss | None = None
     # Of the last hour.
     slow: list[SlowCommand] = field(default_factory=list)
     latency: dict[str, LatencyEvent] = field(default_factory=dict)
@@ -186,6 +188,8 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
             # The rules are sorted, which can put a selector or a reset in the wrong place.
             rules = [rule for rule in default.rules if not rule.startswith(("(", "reset"))]
             state = dataclasses.replace(state, revoked_rules=acl.list_revoked_default_rules(rules, text, state.version))
+    loss = incomplete.find_loss(server.unit, {"dir": server.directory, "logfile": server.log}, state.info)
+    state = dataclasses.replace(state, loss=loss)
     return dataclasses.replace(service.add_process_state(state, server.port), deployment=check_deployment(server))
 
 

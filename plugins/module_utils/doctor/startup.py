@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from ..citus.server import startup as citus_startup
 from ..host import files, fs, systemd
 from ..host.findings import Finding
-from ..redis import configuration, loading
+from ..redis import configuration, incomplete, loading
 from ..redis import startup as redis_startup
 from .spec import RedisServer
 
@@ -51,6 +51,8 @@ def find_data_problem(server: RedisServer) -> DataProblem | None:
         if systemd.read_unit_state(server.unit).pid:
             has_aof = settings["appendonly"] == "yes"
             found = found or loading.Survey(loading.check_running_aof(settings, limit) if has_aof else None)
+        elif not found and (problem := incomplete.find_replay_problem(fs.read_text_or_empty(server.conf))):
+            return DataProblem(Finding("REDIS_DATA_IGNORED", problem))
         found = found or loading.survey_files(settings, log, server.unit, limit)
         if found.problem:
             return DataProblem(found.problem, found.loss, found.alternative, found.is_blocked, found.is_ambiguous)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import time
 from collections.abc import Iterator
@@ -22,7 +23,7 @@ from ..etcd.observe import find_start_obstacles
 from ..host import fs, progress, systemd
 from ..host.findings import Finding
 from ..host.formatting import format_size
-from ..redis import successor, topology, write_block
+from ..redis import configuration, connection, incomplete, runtime, successor, topology, write_block
 from ..redis.availability.health import AvailabilityState, find_problems
 from ..redis.availability.observe import HealthSpec, query_state
 from ..redis.cluster import gate, risks
@@ -70,6 +71,7 @@ def wait_for_redundancy(spec: RebootSpec) -> MachineState:
     if spec.phase != "rejoin":
         subject = f"a server on {spec.machine.name} would not start after a reboot"
         sample.problems += [each.about(subject) for each in _find_start_obstacles(spec.machine)]
+    sample.problems += _find_losses(spec.machine)
     boot = read_boot()
     has_rebooted = fs.read_text_or_empty(MARKER) not in ("", str(boot))
     is_rebooted = has_rebooted and time.time() - fs.stat(MARKER).st_mtime < RESUME_SECONDS
@@ -89,10 +91,26 @@ def _find_start_obstacles(machine: Machine) -> Iterator[Finding]:
         text = "" if server.is_sentinel else fs.read_text_or_empty(server.conf)
         if problem := parse_with_temporary_server(text, server.module_lines)[1]:
             yield replace(problem, remedy="Run cistern.core.redis").about(server.conf)
+        if cause := incomplete.find_replay_problem(text):
+            yield Finding("REDIS_RESTART_UNSAFE", cause, "Run cistern.core.redis", server.conf)
     for node in machine.citus:
         yield from startup.find_citus_obstacles(node.unit, node.config_dir, node.data_dir, node.log)
     if machine.etcd:
         yield from find_start_obstacles(machine.etcd.tls)
+
+
+def _find_losses(machine: Machine) -> Iterator[Finding]:
+    """Yield a problem for each Redis server that runs without all of its data."""
+    for server in (each for each in machine.redis_services if not each.is_sentinel):
+        # The other checks report a server that does not respond, and an unusable configuration.
+        with contextlib.suppress(configuration.IncludeUnreadable, connection.WrongPassword, *connection.ERRORS):
+            settings = configuration.read_settings(server.conf)
+            addresses, ports = settings.get("bind", "").split()[:1], runtime.list_ports(settings)
+            client = connection.connect_to_server(addresses, ports, [settings.get("requirepass", "")])
+            with contextlib.closing(client):
+                loss = incomplete.find_loss(server.unit, settings, client.info())
+            if loss:
+                yield Finding("REDIS_DATA_INCOMPLETE", loss.problem, loss.recovery, server.unit)
 
 
 def _find_reason(boot: Boot) -> str:

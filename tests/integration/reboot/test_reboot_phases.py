@@ -31,7 +31,12 @@ def run_phase(server, phase, **options):
 
 
 @pytest.mark.parametrize(
-    ("line", "code"), [("aclfile /nonexistent", "FILE_NEEDED_AT_START"), ("maxmemory many", "REDIS_CONFIG_REJECTED")]
+    ("line", "code"),
+    [
+        ("aclfile /nonexistent", "FILE_NEEDED_AT_START"),
+        ("maxmemory many", "REDIS_CONFIG_REJECTED"),
+        ("appendonly yes\nuser default off +hello", "REDIS_RESTART_UNSAFE"),
+    ],
 )
 def test_refuses_to_reboot_if_a_server_would_not_start(network, line, code):
     [server] = Deployment(network).converge().instances
@@ -39,6 +44,17 @@ def test_refuses_to_reboot_if_a_server_would_not_start(network, line, code):
     assert code in [each["code"] for each in run_phase(server, "inspect")["state"]["problems"]]
     with raises(ModuleFailed, code):
         run_phase(server, "vacate", confirm=[server.name])
+
+
+@pytest.mark.parametrize("phase", ["vacate", "rejoin"])
+def test_reboot_stops_at_a_server_that_skipped_commands_of_its_aof(network, phase):
+    [server] = Deployment(network, redis_config={"appendonly": True}).converge().instances
+    server.service.stop()
+    with max(server.data_directory.rglob("*.aof")).open("ab") as file:
+        file.write(b"*3\r\n$6\r\nRENAME\r\n$1\r\na\r\n$1\r\nb\r\n")
+    server.service.start()
+    with raises(ModuleFailed, "REDIS_DATA_INCOMPLETE"):
+        run_phase(server, phase, confirm=[server.name])
 
 
 def test_reboot_is_needed_after_an_update_or_once_per_forced_run(network):

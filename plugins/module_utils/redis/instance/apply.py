@@ -13,7 +13,7 @@ from ...host.files import Diff
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
 from ...host.steps import apply_steps, plan_copies, require_convergence
-from .. import configuration, connection, connection_checks, topology
+from .. import configuration, connection, connection_checks, incomplete, topology
 from ..connection import Link
 from ..restarts import REQUESTED
 from . import checks, health, persistence, restart_progress, retirement, rollback, steps, write_protection
@@ -66,6 +66,8 @@ def run_phase(
         return _wait_for_replication(spec, check_mode)
     if spec.phase == "revert":
         return _revert_pending_changes(spec, check_mode)
+    if spec.phase == "keep":
+        return _keep_data_files(spec, check_mode)
     return _converge(spec, check_mode, begin_changes, warn)
 
 
@@ -310,6 +312,17 @@ def _wait_for_replication(spec: InstanceSpec, check_mode: bool) -> ConfigResult:
             connection_checks.verify_connections(checks.list_connections_to_test(spec, state, spec.hosts_in_play))
             state = read_instance_state(spec, link)
     return ConfigResult(health=health.check_instance(spec, state))
+
+
+def _keep_data_files(spec: InstanceSpec, check_mode: bool) -> ConfigResult:
+    """Protect the files of a server that has started without all of its data. The run then stops."""
+    link = Link()
+    if not persistence.endangers_files(read_instance_state(replace(spec, deployment=None), link)):
+        return ConfigResult()
+    if not check_mode:
+        incomplete.keep_files(link.require_client())
+    text = "suspend snapshots and automatic AOF rewrites, because the files may have data that the server lacks"
+    return ConfigResult(True, [str(Finding.step("REDIS_KEEP_FILES", text))])
 
 
 def _revert_pending_changes(spec: InstanceSpec, check_mode: bool) -> ConfigResult:

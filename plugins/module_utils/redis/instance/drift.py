@@ -15,9 +15,8 @@ from ..cluster.state import NodeView
 from ..connection_checks import Unresponsive
 from ..health import explain_ignored_source
 from ..topology import Reason
-from . import checks, conf, health, installed, observe, replication, replication_risks, steps
+from . import checks, conf, health, installed, observe, persistence, replication, replication_risks, steps
 from .access import DefaultUserInUse
-from .persistence import check_data_left_by_other_flavor
 from .plan import plan_instance_changes
 from .results import InstanceReport, PrimaryCandidate, RolloutState, StoppedInstance
 from .setting_risks import find_risks_of_restart
@@ -44,7 +43,7 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
     """
     errors = spec.template_errors + checks.check_path_access(spec)
     if not flavors.is_redis_installed():
-        errors += check_data_left_by_other_flavor(spec.conf_text, spec.unit)
+        errors += persistence.check_data_left_by_other_flavor(spec.conf_text, spec.unit)
     overrides = conf.find_overridden_defaults(spec.conf_text, spec.baseline, spec.aliases)
     own = installed.read_installed_instance(spec)
     report = InstanceReport(
@@ -59,6 +58,7 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         else:
             state = observe.read_instance_state(spec, connection.Link(), seconds=0)
         report = replace(report, stopped=_summarize_stopped(spec, state), candidate=_summarize_candidate(spec, state))
+        report = replace(report, endangers_files=persistence.endangers_files(state))
         planned = plan_instance_changes(spec, state)
         safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
         errors += checks.check_tls_ports(spec, state) + checks.check_cluster_bus_address(spec, state)

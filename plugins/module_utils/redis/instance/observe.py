@@ -20,6 +20,7 @@ from .. import (
     data_files,
     data_sets,
     flavors,
+    incomplete,
     loading,
     modes,
     runtime,
@@ -226,6 +227,7 @@ def _add_data_files(spec: InstanceSpec, state: InstanceState, client: Client | N
         data=data,
         has_data_files=bool(data.files),
         survey=survey,
+        loss=incomplete.find_loss(spec.unit, current, client.info() if client else None),
     )
 
 

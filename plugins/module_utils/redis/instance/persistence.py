@@ -171,6 +171,13 @@ def measure_final_snapshot(directory: str, pid: int) -> int:
     return 0
 
 
+def endangers_files(state: InstanceState) -> bool:
+    """Whether a server runs without all of its data, and incomplete.keep_files() has yet to protect its AOF."""
+    if not state.loss or not state.running or state.running["appendonly"] != "yes":
+        return False
+    return bool(state.running["save"]) or state.running["auto-aof-rewrite-percentage"] != "0"
+
+
 def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
     """Whether the RDB and AOF files must be copied before the change is applied.
 
@@ -195,7 +202,8 @@ def make_safety_copy(state: InstanceState, client: Client | None, has_confirmed_
     # Without a confirmation, the files do not match appendonly in redis.conf; see needs_safety_copy().
     mismatch = "unexpected-aof" if settings.get("appendonly") == "yes" else "missing-aof"
     label = "confirmed" if has_confirmed_risks else mismatch
-    if not client or not state.keys:
+    # After an incomplete start, the files have more than a new snapshot would.
+    if not client or not state.keys or state.loss:
         return data_files.make_safety_copy(settings, label)
     with discard_temporary_snapshot(settings):
         runtime.save_snapshot(client)

@@ -31,11 +31,12 @@ def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[Inst
     planned += [*state.start.repairs, *logrotate.plan_timer(state.logrotate_timer)]
     planned += certificates.plan_renewals(spec.certificate, state.certificate_renewal, state.client_certificate_renewal)
     write = _plan_config_file(spec, state)
+    acceptance: list[InstanceStep] = [steps.AcceptLoss(state.loss)] if state.loss else []
     if state.running is None:
         planned += [steps.RepairDataFiles(state.survey)] if state.survey.unusable else []
-        planned += _plan_start(spec, state, write) + _plan_unused_data_files(state)
+        planned += _plan_start(spec, state, write) + acceptance + _plan_unused_data_files(state)
     else:
-        planned += _plan_live_changes(spec, state, state.running, write)
+        planned += acceptance + _plan_live_changes(spec, state, state.running, write)
     if spec.source or state.followed:
         from .following import adapt_plan  # Few hosts need it.
 

@@ -102,6 +102,8 @@ class InstanceReport:
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
+    # Whether it runs without all of its data, and could replace the files that may have the rest.
+    endangers_files: bool = False
     # None for an instance that Cistern has not configured yet. Only then are the machine's other instances listed.
     installed: InstalledInstance | None = None
     other_installed: list[InstalledInstance] = field(default_factory=list)

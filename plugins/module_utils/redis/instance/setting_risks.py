@@ -10,7 +10,7 @@ from ...host import versions
 from ...host.findings import Finding
 from ...host.formatting import format_redis_size, format_size
 from ...host.safety import Risk
-from .. import acl, data_files, modules
+from .. import acl, data_files, incomplete, modules
 from ..data_files import DataFiles
 from .persistence import TEMPORARY_SAVE_POINT
 from .spec import InstanceSpec
@@ -397,10 +397,7 @@ def find_risks_of_restart(spec: InstanceSpec, state: InstanceState) -> Iterator[
     is_restricted = state.revoked_default_rules or acl.grant_full_rules_to_default_user(text) != text
     if spec.force_restart and old["appendonly"] == "yes" and is_restricted:
         yield Risk(
-            "REDIS_RESTART_UNSAFE",
-            f"The user {acl.DEFAULT} on {spec.host} lacks permissions. Redis replays the AOF as that user, so a "
-            "restart would drop transactions.",
-            "Run cistern.core.redis first.",
+            "REDIS_RESTART_UNSAFE", f"On {spec.host}, {incomplete.REPLAY_PROBLEM}.", "Run cistern.core.redis first."
         )
     if (
         spec.force_restart

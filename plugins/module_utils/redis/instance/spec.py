@@ -15,7 +15,7 @@ from ..acl import User
 from ..source_spec import Source
 from ..topology import Deployment
 
-Phase = Literal["change", "join", "protect", "restart", "revert", "verify"]
+Phase = Literal["change", "join", "keep", "protect", "restart", "revert", "verify"]
 
 
 @dataclass(frozen=True)

@@ -13,6 +13,7 @@ from .. import write_block
 from ..cluster.state import NodeView
 from ..data_files import DataFiles
 from ..data_sets import DataSet, Origin
+from ..incomplete import Loss
 from ..loading import Survey
 from ..permissions import Permissions
 from ..source_spec import Following, SourceState
@@ -59,6 +60,8 @@ class InstanceState:
     has_data_files: bool = False
     # Whether a start would load the best copy. If a stopped server needs a repair, `data` describes its result.
     survey: Survey = field(default_factory=Survey)
+    # What the server has lacked since its last start, until the operator accepts that.
+    loss: Loss | None = None
     # See compare_data_files_with_last_shutdown() in start_guard/state.py.
     data_origin: Origin = "unknown"
     # Whether an empty, running server would move to data files that contain keys.

@@ -18,7 +18,7 @@ from ...host.interruption import require_active_run
 from ...host.logrotate import StartTimer
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from ...host.startup import RepairAccess
-from .. import acl, configuration, connection, data_files, flavors, loading, runtime, tls, topology
+from .. import acl, configuration, connection, data_files, flavors, incomplete, loading, runtime, tls, topology
 from ..connection import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
 from ..topology import Deployment, Node
@@ -266,6 +266,22 @@ class RepairDataFiles(InstanceStep):
         # systemd keeps restarting a server that has failed.
         systemd.run_systemctl("stop", target.spec.unit)
         loading.repair(target.state.current, self.survey)
+
+
+@dataclass(frozen=True)
+class AcceptLoss(InstanceStep):
+    code, hazard = "REDIS_ACCEPT_LOSS", Hazard(Effect.DESTROYS_DATA)
+    loss: incomplete.Loss
+
+    def describe(self) -> str:
+        return "continue with the data that the server has loaded, and rewrite any AOF"
+
+    def find_risks(self, spec: InstanceSpec, state: InstanceState) -> Iterator[Risk]:
+        yield self.loss.as_risk(spec.host)
+        yield from setting_risks.find_disk_space_risks(spec, state)
+
+    def apply(self, target: Instance) -> None:
+        incomplete.accept(target.client, target.state.current)
 
 
 @dataclass(frozen=True)
@@ -538,7 +554,8 @@ class Start(InstanceStep):
         yield from replication_risks.find_risks_of_starting_server(spec, state)
 
     def apply(self, target: Instance) -> None:
-        from ..start_guard import state as start_guard  # Only a start needs it.
+        from ..start_guard import state as start_guard  # Only a start needs these.
+        from . import start_check
 
         spec, state = target.spec, target.state
 
@@ -555,6 +572,10 @@ class Start(InstanceStep):
                 previous = rollback.build_rollback_files_for_start(spec, state)
                 failure = rollback.restore_previous_config(self.unit, previous, lambda: start(state.current), error)
                 raise failure from error
+        target.link.client = target.connect()
+        if not state.loss:  # Otherwise AcceptLoss follows.
+            is_accepted = spec.is_confirmed and bool(state.survey.loss)
+            start_check.require_complete_data(spec, target.client, state.wanted, is_accepted)
 
 
 @dataclass(frozen=True)
@@ -594,7 +615,9 @@ class Restart(InstanceStep):
         yield from setting_risks.find_risks_of_restart(spec, state)
 
     def apply(self, target: Instance) -> None:
-        from ..start_guard import state as start_guard  # Only a start needs it.
+        from .. import content  # Only a restart needs these.
+        from ..start_guard import state as start_guard
+        from . import start_check
 
         spec, state, client = target.spec, target.state, target.client
         old, new = state.current, setting_risks.get_settings_after_change(spec, state)
@@ -608,6 +631,9 @@ class Restart(InstanceStep):
             client.execute_command("CONFIG", "SET", "save", persistence.TEMPORARY_SAVE_POINT)
         if "nosave" in old.get("shutdown-on-sigterm", ""):
             client.execute_command("CONFIG", "SET", "shutdown-on-sigterm", "default")
+        # A replica takes its data from its primary.
+        keeps_own_data = client.info("replication").is_primary and (self.save_first or data_files.is_persistent(old))
+        before = content.summarize_and_pause(client) if keeps_own_data else None
 
         def start_with_previous_config() -> None:
             _run_unit("start", self.unit, old["logfile"])
@@ -619,11 +645,13 @@ class Restart(InstanceStep):
                 with start_guard.provide_start_override_file(self.unit, start_guard.RESTART), _follow_slow_load(target):
                     _restart_unit(self.unit, state.unit.pid, new["logfile"], stop_seconds, old["dir"])
                 target.link.client = target.connect()
-                return
             except systemd.Timeout:
                 raise
             except (RuntimeError, ConnectionError) as error:
                 failure = rollback.restore_previous_config(self.unit, previous, start_with_previous_config, error)
+            else:
+                start_check.require_complete_data(spec, target.client, new, bool(state.loss), before)
+                return
         raise failure
 
 

@@ -90,6 +90,7 @@ __doctor_findings:
   REDIS_DATA_INACCESSIBLE: {severity: critical, topic: Connection refused, means: the server's user cannot use a data file, warning_on_replica: true}
   REDIS_VOLUME_MISSING: {severity: critical, topic: Connection refused, means: the volume of the data directory is not mounted, warning_on_replica: true}
   REDIS_AOF_DAMAGED: {severity: critical, topic: Connection refused, means: a running server could not load its AOF after a restart, warning_on_replica: true}
+  REDIS_DATA_INCOMPLETE: {severity: critical, topic: Persistence, means: the server has started without all of its data}
   REDIS_RESTARTED:
     severity: warning
     topic: Connection refused

@@ -44,6 +44,10 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
 
 def _check_service(case: Diagnosis, host: str, server: Server, state: ServiceState) -> Iterator[DoctorFinding]:
     part, unit = get_part(server), state.unit
+    if isinstance(state, RedisState) and state.loss:
+        yield startup.describe_loss(case, host, state.loss)
+        if not unit.is_active:  # A run has stopped and disabled it.
+            return
     if unit.load == "not-found":
         name = "Patroni" if isinstance(server, Node) and server.has_ha else part.value
         fix = case.format_reprovision_command(host, part=part)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 
 from ....module_utils.doctor.redis import RedisState
 from ....module_utils.host.quoting import format_extra_variable
-from ....module_utils.redis import loading
+from ....module_utils.redis import incomplete, loading
 from ....module_utils.redis.instance.health import select_persistence_errors
 from ....module_utils.redis.start_guard.state import BlockedStart
 from ...citus.spec import Node
@@ -49,6 +49,13 @@ def describe_blocked_start(case: Diagnosis, host: str, blocked: BlockedStart) ->
         recovery = f"Start {peers[0].name}. systemd then retries the blocked start automatically."
     text = "The start guard has blocked the server's start, to protect newer data."
     return case.make_finding("REDIS_START_BLOCKED", host, text, {"reason": blocked.message, "recovery": recovery}, fix)
+
+
+def describe_loss(case: Diagnosis, host: str, loss: incomplete.Loss) -> DoctorFinding:
+    """No suggested command confirms the loss. A run protects the files, and names the confirmation."""
+    evidence = {"recovery": loss.recovery}
+    fix = case.format_reprovision_command(host)
+    return case.make_finding("REDIS_DATA_INCOMPLETE", host, f"On {host}, {loss.problem}.", evidence, fix)
 
 
 def describe_data_problem(case: Diagnosis, host: str, state: RedisState) -> DoctorFinding | None:

@@ -793,3 +793,15 @@ backup-shrunk:
     have:
       redis1: {redis: {last_backup: {at: 300}}}
       redis2: *shrunk
+
+redis-data-incomplete:
+  fires:
+    have:
+      redis2:
+        redis:
+          loss: {problem: the server skipped 200 commands of its AOF when it started, recovery: The AOF still contains all of them.}
+    findings:
+      - redis2 REDIS_DATA_INCOMPLETE
+    finding:
+      severity: critical
+      message: [200]
