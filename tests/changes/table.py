@@ -159,9 +159,7 @@ def list_standalone_cases() -> list[Case]:
         at("redis_conf_template", "INVENTORY/redis.conf.j2", shows="redis: slowlog-max-len 77", effect=LIVE),
         Case("redis_users", STANDALONE, alone=False, steps=[
             Step(LIVE, {"redis_users": [SHOP, REDIS_BILLING, AUDIT]}, {"redis_users": "redis: user audit on"}),
-            Step(LIVE, {"redis_users": REVERT, "redis_users_policy": "exact"},
-                 {"redis_users_policy": "not redis: user audit on"}),
-            Step(LIVE, {"redis_users_policy": REVERT}),
+            Step(LIVE, {"redis_users": REVERT}),
         ]),
         at("redis_version", "7.0", shows=r"Pin: version *7\.0", effect=LIVE),
         at("redis_package_hold", True, shows="held: redis-server"),
@@ -376,6 +374,7 @@ TESTED_ELSEWHERE = {
     "molecule/redis_recovery/replacing.yml": ("redis_cluster_replaces",),
     "tests/integration/instance/test_conversion.py": ("redis_initial_primary",),
     "tests/integration/instance/test_instance_modules.py": ("redis_packaged_modules",),
+    "tests/integration/instance/test_instance_users.py": ("redis_users_policy",),
     "tests/integration/tls/test_tls_certificates.py": ("redis_tls_port",),
     "tests/scenarios/citus/test_node_certificates.py": ("citus_ca_dir",),
     "tests/scenarios/citus/test_topology.py": ("citus_restart_policy",),

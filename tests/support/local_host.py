@@ -73,6 +73,8 @@ class LocalHost:
             "module_utils.host.sandbox.USES_SYSTEMD": False,
             "module_utils.host.systemd._call_systemctl": self.services.systemctl,
             "module_utils.host.systemd.read_journal_tail": self.services.read_journal,
+            # The services inherit the limit of the test process, whatever their units ask for.
+            "module_utils.host.systemd.read_highest_open_files_limit": lambda: 0,
             "module_utils.host.systemd.RUNTIME_DIRECTORY": f"{root}/run/cistern",
             "module_utils.redis.flavors.BINARY": find_program("redis-server"),
             "module_utils.redis.flavors.SENTINEL": find_program("redis-sentinel"),

@@ -33,7 +33,7 @@ WATCH_INTERVAL_SECONDS = 5
 LIBRARY = re.compile(r"^\S+ ..x. .*/([^/\n]+?\.so(?:\.\d+)*)[^/\n]* \(deleted\)$", re.MULTILINE)
 PROPERTIES = (
     *("LoadState", "ActiveState", "UnitFileState", "NeedDaemonReload", "MainPID", "NRestarts"),
-    *("ExecMainStartTimestampMonotonic", "ActiveEnterTimestampMonotonic", "SubState", "StatusText"),
+    *("ExecMainStartTimestampMonotonic", "ActiveEnterTimestampMonotonic", "SubState", "StatusText", "LimitNOFILE"),
     *unit_paths.PROPERTIES,
 )
 
@@ -55,6 +55,8 @@ class UnitState:
     replaced: str = ""
     # As of the last daemon-reload.
     paths: unit_paths.UnitPaths = field(default_factory=unit_paths.UnitPaths)
+    # Its hard LimitNOFILE, also as of the last daemon-reload, or 0 if it has none.
+    open_files_limit: int = 0
 
 
 class Timeout(RuntimeError):
@@ -173,6 +175,7 @@ def _parse_unit_state(properties: dict[str, str], boot: float) -> UnitState:
         restarts=int(properties.get("NRestarts") or 0),
         replaced=find_binary_replaced_since_process_start(pid),
         paths=unit_paths.parse(properties),
+        open_files_limit=int(limit) if (limit := properties.get("LimitNOFILE", "")).isdecimal() else 0,
     )
 
 
@@ -210,6 +213,11 @@ def read_open_files_limit(pid: int) -> int:
     """Return a process's hard limit on open files."""
     with fs.open(f"/proc/{pid}/limits", encoding="utf-8") as limits:
         return int(next(line.split()[4] for line in limits if line.startswith("Max open files")))
+
+
+def read_highest_open_files_limit() -> int:
+    """Return the most open files that a unit can get. systemd raises its own limit as far as it may."""
+    return read_open_files_limit(1)
 
 
 def read_journal_tail(unit: str) -> str:

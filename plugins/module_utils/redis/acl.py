@@ -1,7 +1,7 @@
 """ACL users and ACL files.
 
-Cistern manages the users of local services and those declared in the inventory. Other users are kept unless they are
-listed in `former`.
+Cistern manages the users of local services, and those that the inventory declares or has declared. Other users are kept
+unless they are listed in `former`.
 """
 
 from __future__ import annotations
@@ -47,6 +47,8 @@ OWN_USERS = (
     *(PREFIX + name for name in ("proxy", "exporter", "report", "backup", "warm")),
 )
 MAX_LISTED_USERS = 50
+# In redis.conf, the names that redis_users had in the last run follow this text. CONFIG REWRITE keeps comments.
+DECLARED_COMMENT = "# Users from redis_users, which a run removes once their entries are deleted:"
 # The rules that give a user every key, channel and command. `default` needs them even while it is disabled: Redis 7.0
 # and later replay the AOF as that user, and skip the denied commands of a transaction (execCommand in src/multi.c).
 FULL_RULES = ("~*", "&*", "+@all")
@@ -154,6 +156,23 @@ def list_managed_users(names: Iterable[str], users: Iterable[User], former: Coll
     """
     removable = {name for name in names if name.startswith(PREFIX) or name in former or ALL in former}
     return sorted((removable | {user.name for user in users}) - {DEFAULT})
+
+
+def format_declared_comment(users: Iterable[User]) -> str:
+    """Return the line of redis.conf that records the users from redis_users, or "" if there are none."""
+    names = sorted(user.name for user in users if not user.name.startswith(PREFIX))
+    return f"{DECLARED_COMMENT} {' '.join(names)}\n" if names else ""
+
+
+def read_declared_comment(conf_text: str) -> str:
+    """Return the line of format_declared_comment() in a redis.conf, or ""."""
+    return next((f"{line}\n" for line in conf_text.split("\n") if line.startswith(DECLARED_COMMENT)), "")
+
+
+def list_deleted_users(conf_text: str, users: Iterable[User]) -> list[str]:
+    """Return the users that an earlier run took from redis_users, and that are not among `users`."""
+    recorded = read_declared_comment(conf_text).removeprefix(DECLARED_COMMENT).split()
+    return sorted({*recorded} - {ALL, *(user.name for user in users)})
 
 
 def list_undeclared_users(users: Mapping[str, Sequence[str]], declared: Collection[str]) -> list[str]:

@@ -245,7 +245,7 @@ def _parse_endpoint(text: str) -> tuple[str, int]:
 
 def list_client_addresses_of_user(client: Client, user: str) -> list[str]:
     """Return the sorted addresses of the clients that are logged in as an ACL user, ignoring brief health checks."""
-    return sorted({entry.address for entry in _list_lasting_clients(client, user)})
+    return sorted({entry.address for entry in list_lasting_clients(client, user)})
 
 
 def disconnect_user(client: Client, user: str) -> None:
@@ -253,12 +253,12 @@ def disconnect_user(client: Client, user: str) -> None:
 
     Replicas and Sentinels stay connected: they may not have their new login yet, and Sentinels would fail over.
     """
-    for entry in _list_lasting_clients(client, user):
+    for entry in list_lasting_clients(client, user):
         client.execute_command("CLIENT", "KILL", "ID", entry.id)
 
 
-def _list_lasting_clients(client: Client, user: str) -> list[ClientEntry]:
-    """A connection that looks like a health check is included only if it is still open one second later."""
+def list_lasting_clients(client: Client, user: str | None = None) -> list[ClientEntry]:
+    """Return the clients of one user or of all. One that looks like a health check must stay for another second."""
     entries = _list_user_clients(client, user)
     transient_ids = {entry.id for entry in entries if _may_be_health_check_client(entry)}
     if transient_ids:
@@ -272,8 +272,8 @@ def _list_lasting_clients(client: Client, user: str) -> list[ClientEntry]:
     return entries
 
 
-def _list_user_clients(client: Client, user: str) -> list[ClientEntry]:
-    return [entry for entry in list_clients(client) if entry.user == user]
+def _list_user_clients(client: Client, user: str | None) -> list[ClientEntry]:
+    return [entry for entry in list_clients(client) if user in (None, entry.user)]
 
 
 def _may_be_health_check_client(entry: ClientEntry) -> bool:

@@ -387,7 +387,7 @@ def _describe_directives(
         schema.get_baseline(mode),
     )
     found = {
-        name: _convert_to_inventory_value(text, _get_type(name))
+        name: conf_syntax.convert_reported_value(text, _get_type(name))
         for name, text in sorted(settings.items())
         if name not in (*schema.MANAGED_DIRECTIVES, *FILE_DIRECTIVES, "masteruser")
         and not (name in known and known[name].alias in settings)
@@ -404,22 +404,6 @@ def _describe_directives(
 
 def _get_type(directive: str) -> str:
     return entry.type if (entry := schema.load_directives().get(directive)) else ""
-
-
-def _convert_to_inventory_value(text: str, kind: str) -> object:
-    """Convert a value from CONFIG GET to the form that an operator would write. `kind` is its type in the schema."""
-    if kind == "bool" and text in ("yes", "no"):  # A newer server may have more values.
-        return text == "yes"
-    if kind in ("int", "long"):
-        return int(text)
-    if kind == "memory":
-        size = int(text)
-        units = [unit for unit in ("gb", "mb", "kb") if size and size % conf_syntax.UNITS[unit] == 0]
-        return f"{size // conf_syntax.UNITS[units[0]]}{units[0]}" if units else size
-    if size := conf_syntax.ARGUMENTS_PER_GROUP.get(kind, 0):
-        words = text.split()
-        return [" ".join(words[index : index + size]) for index in range(0, len(words), size)]
-    return text
 
 
 def _describe_bind(host: str, addresses: list[str], version: str, notes: list[Finding]) -> list[str]:

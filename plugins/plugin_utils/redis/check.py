@@ -38,6 +38,7 @@ from . import (
     scope,
     sentinel_checks,
     start_risks,
+    takeover,
     target_checks,
     tls,
     tls_checks,
@@ -118,8 +119,8 @@ class Check:
         yield from self._validate_operation()
         yield from proxies.validate_proxies(self.inventory, self._declared)
         yield from check_redis_and_citus_use_separate_cas(self.inventory, bool(self.request.operation))
-        if user_checks.removes_users(self._declared):
-            yield from user_checks.find_removed_application_users(self._declared, self._applications)
+        if removed := user_checks.list_removed_users(self._declared, observed):
+            yield from user_checks.find_removed_application_users(self._declared, removed, self._applications)
         if self.request.applications:
             yield from user_checks.find_applications_with_admin_access(self._declared, self._applications)
         if self.request.is_own_play:
@@ -195,6 +196,7 @@ class Check:
             yield from scope.find_shared_changes(self.spec, self._scope, observed, request.operation)
         yield from self._find_resource_problems()
         yield from changes.find_listener_errors(self.spec, observed)
+        yield from takeover.find_changes_by_defaults(self.spec, self.deployments, observed)
         if not request.operation:
             yield from changes.warn_of_leftovers(self.spec, self.deployments, observed)
         yield from self._clusters.findings

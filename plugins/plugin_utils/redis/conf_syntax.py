@@ -121,3 +121,19 @@ def convert_value_to_conf_lines(value: object, spec: Rule) -> list[list[str]]:
             else [line]
         )
     return out
+
+
+def convert_reported_value(text: str, kind: str) -> object:
+    """Convert a value from CONFIG GET to the form that an operator would write. `kind` is its type in the schema."""
+    if kind == "bool" and text in ("yes", "no"):  # A newer server may have more values.
+        return text == "yes"
+    if kind in ("int", "long"):
+        return int(text)
+    if kind == "memory":
+        size = int(text)
+        units = [unit for unit in ("gb", "mb", "kb") if size and size % UNITS[unit] == 0]
+        return f"{size // UNITS[units[0]]}{units[0]}" if units else size
+    if size := ARGUMENTS_PER_GROUP.get(kind, 0):
+        words = text.split()
+        return [" ".join(words[index : index + size]) for index in range(0, len(words), size)]
+    return text

@@ -16,7 +16,7 @@ from ..common.hostvars import Inventory
 from . import acl
 from .reporting import affect, merge_hosts
 from .spec import DeploymentSpec, Instance, Spec, User, parse_user
-from .tls import Observed
+from .tls import Observed, get_instance_report
 from .users import CURRENT_SERIES, build_rules, list_users_to_remove
 
 VARIABLE = "redis_users"
@@ -235,14 +235,21 @@ def find_users_that_can_change_functions(instance: Instance, version: str | None
             )
 
 
-def removes_users(spec: Spec) -> bool:
-    return any(list_users_to_remove(each.first) for each in spec.deployments.values())
+def list_removed_users(spec: Spec, observed: Observed) -> dict[str, list[str]]:
+    """Return {deployment: the users that this run removes} for the deployments that have any."""
+    found = {name: list_users_to_remove(each.first) for name, each in spec.deployments.items()}
+    for host, instance in spec.instances.items():
+        if (report := get_instance_report(observed, host)) and instance.deployment in found:
+            found[instance.deployment] += report.deleted_users
+    return {name: users for name, users in found.items() if users}
 
 
-def find_removed_application_users(spec: Spec, applications: Mapping[str, Application]) -> Iterator[Finding]:
+def find_removed_application_users(
+    spec: Spec, removed: Mapping[str, list[str]], applications: Mapping[str, Application]
+) -> Iterator[Finding]:
     """Yield an error for each ACL user that this run would remove while an application still uses it."""
     for deployment in spec.deployments.values():
-        kept, gone = {user.name for user in deployment.first.present_users}, list_users_to_remove(deployment.first)
+        kept, gone = {user.name for user in deployment.first.present_users}, removed.get(deployment.name, [])
         for host, uses in applications.items():
             is_removed = uses.user not in ("", *kept) and (uses.user in gone or server_acl.ALL in gone)
             if is_removed and uses.deployment in ("", deployment.name):

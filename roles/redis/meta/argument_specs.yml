@@ -240,9 +240,8 @@ argument_specs:
         description:
           - ACL users in addition to C(default). They must be the same on all hosts of a deployment, and changes need no restart.
           - Define them in the deployment's group_vars, and keep their passwords in Ansible Vault.
-          - Deleting an entry keeps the user and its access, and every run reports it as C(ACL_USER_UNDECLARED). To remove the user, set
-            C(state=absent) or O(redis_users_policy=exact).
-          - B(On change:) live. A deleted entry keeps its access, and every run reports it.
+          - To remove a user that Cistern did not create, set C(state=absent) or O(redis_users_policy=exact).
+          - B(On change:) live. Deleting an entry removes its user, and closes its connections.
         type: list
         elements: dict
         default: []

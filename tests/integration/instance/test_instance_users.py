@@ -149,3 +149,26 @@ def test_rejects_an_acl_file_that_disables_authentication(instance, acl_file, re
     reconfigure({})
     assert instance.get_config("aclfile") == ""
     assert_login_fails(instance.client(password=None))
+
+
+@pytest.mark.parametrize("is_stopped", [False, True], ids=["running", "stopped"])
+@pytest.mark.parametrize("uses_acl_file", [False, True], ids=["redis.conf", "aclfile"])
+def test_deleting_an_entry_removes_only_that_user(request, instance, uses_acl_file, is_stopped):
+    if uses_acl_file:
+        request.getfixturevalue("acl_file")
+    declare_users(instance, CART, CHAT)
+    connected = log_in(instance, CART)
+    assert connected.ping()
+    instance.call("ACL SETUSER", "reader", "on", ">reader-secret", "+get", "~*")
+    instance.call("ACL SAVE" if uses_acl_file else "CONFIG REWRITE")
+    if is_stopped:
+        instance.service.stop()
+    declare_users(instance, CHAT)
+    with pytest.raises(redis.ConnectionError):
+        connected.ping()
+    instance.service.restart()
+    assert {"cart", "chat", "reader"} & {*instance.call("ACL USERS")} == {"chat", "reader"}
+
+    # The name is free for the operator again.
+    instance.call("ACL SETUSER", "cart", "on", ">own-secret")
+    assert not instance.configure()["changed"]

@@ -1,7 +1,10 @@
 """ACL users: which ones are managed, how they are compared, and their lines in redis.conf."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
 from ansible_collections.cistern.core.plugins.module_utils.redis import acl
+from ansible_collections.cistern.core.plugins.module_utils.redis.inspection.spec import RedisObservation
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance.results import InstanceReport
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import user_checks
 from messages import Message
 from redis_specs import build_spec
@@ -68,7 +71,19 @@ def test_refuses_to_remove_a_user_that_an_application_uses(policy, app_variables
     application = user_checks.Application(
         app_variables.get("app_env_deployment", ""), app_variables.get("app_env_redis_user", "")
     )
-    found = [*user_checks.find_removed_application_users(spec, {"app1": application})]
+    removed = user_checks.list_removed_users(spec, {})
+    found = [*user_checks.find_removed_application_users(spec, removed, {"app1": application})]
     assert found == (
         [Message("ACL_USER_NEEDED_BY_APP", app_variables["app_env_redis_user"], "app1")] if is_refused else []
     )
+
+
+def test_refuses_to_delete_the_entry_of_a_user_that_an_application_uses():
+    spec = build_spec({"redis1": {}}, redis_users=[{"name": "chat"}])
+    observed = {"redis1": RedisObservation(Facts(), instance=InstanceReport(deleted_users=["cart"]))}
+    removed, applications = (
+        user_checks.list_removed_users(spec, observed),
+        {"app1": user_checks.Application("", "cart")},
+    )
+    found = [*user_checks.find_removed_application_users(spec, removed, applications)]
+    assert found == [Message("ACL_USER_NEEDED_BY_APP", "cart", "app1")]

@@ -28,9 +28,11 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     text = _allow_plaintext_cluster_bus(text)
     log = configuration.get_directive_value(text, "logfile", "")
     expects_rule = not flavors.is_redis_installed() and flavors.is_packaged_log(log, "server")
-    users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: _read_saved_users(spec.conf.path))
+    saved = _read_existing_config(spec.conf.path)
+    users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: _read_saved_users(saved))
     return dataclasses.replace(
         spec,
+        remove_users=[*spec.remove_users, *acl.list_deleted_users(saved, spec.users)],
         users=acl.remove_unsupported_acl_rules(users, flavors.read_installed_version()),
         conf=spec.conf.with_text(comment_out_defaults_set_by_includes(text, spec.baseline, spec.aliases)),
         baseline=configuration.split_lines(_remove_unsupported_directives("\n".join(spec.baseline), spec.since)),
@@ -42,11 +44,16 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     )
 
 
-def _read_saved_users(path: str) -> str:
-    """Return the existing redis.conf or, if it has one, its ACL file. The inspection reports unreadable files."""
-    text = ""
+def _read_existing_config(path: str) -> str:
+    """The inspection reports an unreadable file."""
+    with contextlib.suppress(Refused, OSError):
+        return fs.read_text_or_empty(path)
+    return ""
+
+
+def _read_saved_users(text: str) -> str:
+    """Return the existing redis.conf `text` or, if it has one, its ACL file."""
     with contextlib.suppress(Refused, configuration.IncludeUnreadable, OSError):
-        text = fs.read_text_or_empty(path)
         if acl_file := configuration.get_directive_value(configuration.expand_includes(text), "aclfile", ""):
             return acl.read_acl_file(acl_file)
     return text
@@ -136,6 +143,13 @@ def find_overridden_defaults(
         if "appendonly" in values:
             overrides["appendonly"] = values["appendonly"].lower()
     return overrides
+
+
+def list_explicit_directives(text: str, baseline: list[str], aliases: Mapping[str, str]) -> set[str]:
+    """Return the directives that redis.conf or an included file sets, other than Cistern's defaults."""
+    lines = (line for _path, _number, line in configuration.iter_lines_with_location("", text))
+    defaults = _group_lines_by_directive(baseline, aliases)
+    return {name for name, rows in _group_lines_by_directive(lines, aliases).items() if rows != defaults.get(name)}
 
 
 def _group_lines_by_directive(lines: Iterable[str], aliases: Mapping[str, str]) -> dict[str, Rows]:

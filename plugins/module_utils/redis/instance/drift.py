@@ -15,7 +15,19 @@ from ..cluster.state import NodeView
 from ..connection_checks import Unresponsive
 from ..health import explain_ignored_source
 from ..topology import Reason
-from . import checks, conf, health, installed, observe, persistence, replication, replication_risks, steps
+from . import (
+    adjustments,
+    checks,
+    conf,
+    health,
+    installed,
+    observe,
+    persistence,
+    replication,
+    replication_risks,
+    steps,
+    takeover,
+)
 from .access import DefaultUserInUse
 from .plan import plan_instance_changes
 from .results import InstanceReport, PrimaryCandidate, RolloutState, StoppedInstance
@@ -27,6 +39,7 @@ from .steps import InstanceStep
 # Errors that only the operator can fix.
 UNUSABLE = (
     acl.Unusable,
+    adjustments.ValueAdjusted,
     configuration.IncludeUnreadable,
     DefaultUserInUse,
     observe.Unmanageable,
@@ -58,7 +71,12 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         else:
             state = observe.read_instance_state(spec, connection.Link(), seconds=0)
         report = replace(report, stopped=_summarize_stopped(spec, state), candidate=_summarize_candidate(spec, state))
-        report = replace(report, endangers_files=persistence.endangers_files(state))
+        report = replace(
+            report,
+            reset_settings=takeover.find_reset_settings(spec, state),
+            deleted_users=acl.list_deleted_users(state.get_text(spec.conf.path), spec.users),
+            endangers_files=persistence.endangers_files(state),
+        )
         planned = plan_instance_changes(spec, state)
         safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
         errors += checks.check_tls_ports(spec, state) + checks.check_cluster_bus_address(spec, state)

@@ -9,7 +9,7 @@ from ...host.startup import RepairAccess
 from ...host.steps import EnableUnit, ReloadSystemd
 from .. import acl, certificates, configuration, data_files, restarts, topology
 from ..restarts import RestartReason
-from . import access, replication, retirement, steps
+from . import access, adjustments, replication, retirement, steps
 from .persistence import needs_aof_rewrite
 from .setting_risks import get_settings_after_change
 from .spec import InstanceSpec
@@ -18,13 +18,12 @@ from .steps import InstanceStep
 
 # Always changed at runtime. After a change in the file and a restart, the server would load an empty AOF.
 APPEND_ONLY = "appendonly"
-# File descriptors that the server reserves (CONFIG_MIN_RESERVED_FDS in src/server.h).
-RESERVED_DESCRIPTORS = 32
 
 
 def plan_instance_changes(spec: InstanceSpec, state: InstanceState) -> list[InstanceStep]:
     """Return the ordered steps that make the Redis instance match the inventory, or [] if it already does."""
     retirement.refuse_unconfirmed_reopening(spec, state)
+    adjustments.refuse_unreachable_maxclients(spec, state)
     planned = _plan_kernel_settings(spec, state)
     planned += map(acl.GeneratePassword, state.users_without_password)
     planned += _plan_other_files(spec, state)
@@ -83,6 +82,7 @@ def _plan_config_file(spec: InstanceSpec, state: InstanceState) -> steps.WriteCo
         or state.on_disk is None
         or diff_settings(state.wanted, state.on_disk, spec.aliases)
         or state.has_conflicting_users
+        or acl.read_declared_comment(state.get_text(spec.conf.path)) != acl.format_declared_comment(spec.users)
         or _lacks_supervised(spec, state)
         or (primary is not None and primary != configured)
     )
@@ -184,7 +184,7 @@ def _select_settings_for_restart(
         if name in running
         if name in immutable
         or name in STARTUP_DIRECTIVES
-        or (name == "maxclients" and int(value) + RESERVED_DESCRIPTORS > state.open_files_limit)
+        or (name == "maxclients" and int(value) + adjustments.RESERVED_DESCRIPTORS > state.open_files_limit)
     }
 
 
@@ -210,6 +210,7 @@ def _plan_restart(spec: InstanceSpec, state: InstanceState, running: Settings, c
         reasons.append(restarts.REQUESTED)
     if not reasons:
         return []
+    adjustments.refuse_futile_restart(spec, state, reasons)
     if spec.phase != "restart":
         return [steps.PendingRestart(spec.unit, reasons)]
     if spec.deployment and replication.needs_switchover(spec, state):

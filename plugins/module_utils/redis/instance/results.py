@@ -102,6 +102,10 @@ class InstanceReport:
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
+    # {directive: present value} of a server in use, for those that a default would replace.
+    reset_settings: dict[str, str] = field(default_factory=dict)
+    # The users that the run removes because their entries were deleted from redis_users.
+    deleted_users: list[str] = field(default_factory=list)
     # Whether it runs without all of its data, and could replace the files that may have the rest.
     endangers_files: bool = False
     # None for an instance that Cistern has not configured yet. Only then are the machine's other instances listed.

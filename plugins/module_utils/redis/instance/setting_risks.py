@@ -159,7 +159,7 @@ def _build_unverifiable_setting_risk(subject: str, setting: str, spec: InstanceS
     )
 
 
-def _rank_policy_by_evictable_keys(settings: Settings) -> int:
+def rank_policy_by_evictable_keys(settings: Settings) -> int:
     return EVICTION_SCOPES.index(settings["maxmemory-policy"].split("-")[0])
 
 
@@ -195,13 +195,13 @@ def warn_of_evictions(spec: InstanceSpec, state: InstanceState) -> list[Finding]
 
 def _find_risks_of_maxmemory_change(change: _Change) -> Iterator[Risk]:
     subject, old, new, spec, state = change.subject, change.old, change.new, change.spec, change.state
-    limit, data, scope = int(new["maxmemory"]), change.data, _rank_policy_by_evictable_keys(new)
+    limit, data, scope = int(new["maxmemory"]), change.data, rank_policy_by_evictable_keys(new)
     if not limit or _is_cache_resized(spec, state):
         return
     is_lowered = not 0 < int(old["maxmemory"]) <= limit
     is_stricter = (
         is_lowered
-        or scope != _rank_policy_by_evictable_keys(old)
+        or scope != rank_policy_by_evictable_keys(old)
         or _is_setting_changing_to(old, new, "replica-ignore-maxmemory", "no")
     )
     setting = f"maxmemory {format_redis_size(limit)} with maxmemory-policy {new['maxmemory-policy']}"

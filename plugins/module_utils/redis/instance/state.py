@@ -51,7 +51,11 @@ class InstanceState:
     # Memory that counts towards maxmemory.
     memory_bytes: int = 0
     clients: int = 0
+    # Whether applications are connected. Only observed on a server without keys that Cistern has not configured.
+    has_clients: bool = False
+    # The hard limit of the running server, and the highest one that systemd can give it; 0 if unknown.
     open_files_limit: int = 0
+    highest_open_files_limit: int = 0
     keys: int = 0
     databases: list[int] = field(default_factory=list)
     # The status fields of INFO persistence that report a failure.

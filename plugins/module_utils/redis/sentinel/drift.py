@@ -12,7 +12,7 @@ from ..connection import Link, WrongPassword
 from . import conf, logins, observe
 from .health import check_sentinel
 from .plan import affects_clients, find_members_not_in_inventory, plan_sentinel_changes
-from .results import MonitorSummary, SentinelReport, SentinelSummary
+from .results import MonitorSummary, SentinelReport, SentinelSummary, UnmanagedSentinel
 from .spec import MonitoredDeployment, RetiredMonitor, SentinelSpec
 from .state import LocalSentinelState
 from .steps import list_unmanaged_monitors
@@ -61,6 +61,30 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
             accepts_login=logins.accepts_cistern(spec, state),
             monitors={each.deployment: _summarize_monitor(state, each) for each in monitored},
         ),
+        unmanaged=_describe_unmanaged(spec, state, monitored),
+    )
+
+
+def _describe_unmanaged(
+    spec: SentinelSpec, state: LocalSentinelState, monitored: list[MonitoredDeployment]
+) -> UnmanagedSentinel | None:
+    if state.is_written_by_cistern or not state.is_running or not monitored:
+        return None
+    passwords = state.default.passwords
+    port = "".join(state.settings.get("port", ["26379"]))
+    return UnmanagedSentinel(
+        bind=state.settings.get("bind", []),
+        port=int(port) if port.isdecimal() else 0,
+        is_open=conf.NO_PASSWORD in passwords,
+        has_same_password=acl.hash_password(spec.password) in passwords,
+        monitors={
+            each.deployment: {
+                name: int(text)
+                for name, text in state.monitors[each.name].items()
+                if name in ("quorum", *each.settings) and text.isdecimal()
+            }
+            for each in monitored
+        },
     )
 
 

@@ -41,6 +41,19 @@ class SentinelSummary:
 
 
 @dataclass(frozen=True)
+class UnmanagedSentinel:
+    """The settings of a Sentinel that monitors a deployment of the inventory, but that Cistern has not configured."""
+
+    bind: list[str]
+    port: int
+    # Whether its clients need no password, and whether they have the inventory's.
+    is_open: bool
+    has_same_password: bool
+    # {deployment: {quorum or option: value}}
+    monitors: dict[str, dict[str, int]]
+
+
+@dataclass(frozen=True)
 class SentinelReport:
     """The result of inspecting a Sentinel. A field keeps its default if the inspection ended early."""
 
@@ -59,6 +72,7 @@ class SentinelReport:
     health: dict[str, list[Finding]] | None = None
     certificate: CertificateState = field(default_factory=CertificateState)
     summary: SentinelSummary | None = None
+    unmanaged: UnmanagedSentinel | None = None
 
 
 @dataclass(frozen=True)

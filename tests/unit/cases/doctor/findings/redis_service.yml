@@ -805,3 +805,5 @@ redis-data-incomplete:
     finding:
       severity: critical
       message: [200]
+  quiet:
+    have: {redis2: {redis: {loss: null}}}

@@ -96,7 +96,7 @@ resumes_command_rename_interrupted_before_restart:
     - [UNIT_RESTART, redis-server.service, rename-command]
 
 resumes_immutable_change_interrupted_before_restart:
-  state: {wanted: {databases: '32'}, on_disk: {databases: '32'}}
+  state: {wanted: {databases: '32'}, on_disk: {databases: '32'}, files: {/etc/redis/redis.conf: {mtime: 300}}}
   steps:
     - [UNIT_RESTART, redis-server.service, [databases, 16, 32]]
 

@@ -1,0 +1,14 @@
+---
+changed:
+  - >-
+    Cistern's defaults no longer change a Redis server or Sentinel that is in use and that Cistern has not configured. The run stops with
+    `REDIS_DEFAULT_CHANGES_SERVER`, and prints the variables to set. It also stops if deleting `maxmemory-policy` would make a store evict keys.
+    If 1.0.0 has taken over a server without adoption, check that its `maxmemory` and `maxmemory-policy` are what you need.
+security:
+  - >-
+    Deleting an entry from `redis_users` removes that user. This applies to entries that exist in the first run of this release. Remove users whose
+    entries you deleted earlier, which runs report as `ACL_USER_UNDECLARED`, with `state: absent`.
+fixed:
+  - >-
+    A `maxclients` above the limit on open files is refused before any change. No value that the server replaces at its start causes a restart in
+    every run.

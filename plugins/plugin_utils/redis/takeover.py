@@ -1,0 +1,124 @@
+"""Keep Cistern's defaults from changing a server that is in use. Only the inventory may do that."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping
+
+from ...module_utils.host import secrets
+from ...module_utils.host.endpoint import has_address_overlap
+from ...module_utils.host.findings import Finding
+from ...module_utils.host.quoting import format_extra_variable, quote_yaml
+from ...module_utils.redis.sentinel.results import SentinelReport
+from . import schema
+from .conf_syntax import convert_reported_value
+from .deployments import Deployments
+from .reporting import affect, merge_hosts
+from .spec import Instance, Sentinel, Spec
+from .tls import Observed, get_instance_report
+
+# {variable: value}. A value may be a dictionary of directives.
+Needed = dict[str, object]
+
+
+def find_changes_by_defaults(spec: Spec, deployments: Deployments, observed: Observed) -> list[Finding]:
+    """Return an error with the variables to set for each server or Sentinel that a default would change."""
+    found = []
+    for name, instance in spec.instances.items():
+        report = get_instance_report(observed, name)
+        if report and (needed := _list_instance_variables(instance, report.reset_settings)):
+            option = format_extra_variable("cistern_confirm", instance.deployment)
+            found.append(affect(_refuse("server", needed, f"or rerun with {option}"), [name]))
+    for server in spec.servers:
+        result = observed.get(server.name)
+        if isinstance(server, Sentinel) and result and result.sentinel:
+            needed = dict(_list_sentinel_variables(spec, deployments, server, result.sentinel))
+            found += [affect(_refuse("Sentinel", needed, "or to the defaults"), [server.name])] if needed else []
+    return merge_hosts(found, spec.instances)
+
+
+def _list_instance_variables(instance: Instance, reset: Mapping[str, str]) -> Needed:
+    known = schema.load_directives()
+    directives = {
+        name: convert_reported_value(text, known[name].type if name in known else "")
+        for name, text in reset.items()
+        # Cistern's replicas log in as `default`, and a cluster has one database whatever it reports.
+        if name not in (*schema.MANAGED_DIRECTIVES, "masteruser", "primaryuser")
+        if not instance.is_declared(name) and not (name == "databases" and instance.mode.has_slots)
+    }
+    variables: Needed = {}
+    if "bind" in reset and (addresses := _add_lost_addresses(reset["bind"].split(), instance.bind)):
+        variables["redis_bind"] = addresses
+    if reset.get("port", "0") != "0":
+        variables["redis_port"] = convert_reported_value(reset["port"], "int")
+    if reset.get("tls-port", "0") != "0":
+        variables["redis_tls"] = "both"
+        variables["redis_tls_port"] = convert_reported_value(reset["tls-port"], "int")
+    needed = {name: value for name, value in variables.items() if not instance.is_declared(name)}
+    return {**needed, **({"redis_host_config": directives} if directives else {})}
+
+
+def _add_lost_addresses(present: list[str], wanted: list[str]) -> list[str]:
+    """Return the addresses with which a server keeps listening where it does, or [] if `wanted` has them all."""
+    if not present or {*present} == {"*", "-::*"}:
+        return ["0.0.0.0", "-::"]
+    if {each.removeprefix("-") for each in present} <= {*wanted}:
+        return []
+    return present + [each for each in wanted if not has_address_overlap(present, each)]
+
+
+def _list_sentinel_variables(
+    spec: Spec, deployments: Deployments, sentinel: Sentinel, report: SentinelReport
+) -> Iterator[tuple[str, object]]:
+    if not (present := report.unmanaged):
+        return
+    if not sentinel.is_declared("redis_sentinel_bind") and (both := _add_lost_addresses(present.bind, sentinel.bind)):
+        yield "redis_sentinel_bind", both
+    if not sentinel.is_declared("redis_sentinel_port") and present.port != sentinel.port:
+        yield "redis_sentinel_port", present.port
+    logins = ("redis_sentinel_password", "redis_sentinel_anonymous_discovery")
+    if not present.has_same_password and not any(map(sentinel.is_declared, logins)):
+        yield (logins[1], True) if present.is_open else (logins[0], secrets.HIDDEN)
+    for name, settings in present.monitors.items():
+        first = spec.deployments[name].first
+        if not first.is_declared("redis_sentinel_quorum") and settings["quorum"] != deployments[name].quorum:
+            yield "redis_sentinel_quorum", settings["quorum"]
+        defaults = schema.get_monitor_baseline()
+        reset = {
+            option: value
+            for option, value in settings.items()
+            if option in defaults and option not in first.sentinel_config and value != defaults[option]
+        }
+        if reset:
+            yield "redis_sentinel_config", reset
+
+
+def _refuse(kind: str, needed: Needed, alternative: str) -> Finding:
+    lines = "".join(_format_lines(needed, "  "))
+    hidden = f"Copy each {secrets.HIDDEN} value from its configuration file. " if secrets.HIDDEN in lines else ""
+    return Finding(
+        "REDIS_DEFAULT_CHANGES_SERVER",
+        f"the {kind} is in use, and Cistern's defaults would change settings that the inventory does not set",
+        f"To keep its present values, add these variables:\n{lines}{hidden}To change a value, set it to what you "
+        f"want, {alternative}",
+    )
+
+
+def _format_lines(values: Mapping[str, object], indent: str) -> Iterator[str]:
+    for name, value in values.items():
+        if isinstance(value, dict):
+            yield f"{indent}{name}:\n"
+            yield from _format_lines(value, indent + "  ")
+        else:
+            yield f"{indent}{quote_yaml(name)}: {_format_value(value)}\n"
+
+
+def _format_value(value: object) -> str:
+    """Return YAML for a value that a client of the server may have chosen."""
+    if isinstance(value, list):
+        return f"[{', '.join(map(_format_value, value))}]"
+    if not isinstance(value, str):
+        return json.dumps(value)
+    text = quote_yaml(value)
+    # YAML would read a plain `no` or `0600` as another type, and split a list item at a comma.
+    return f'"{text}"' if text == value else text
