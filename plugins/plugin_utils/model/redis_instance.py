@@ -13,7 +13,7 @@ from ...module_utils.host.certificate import Certificate, CertificateState
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import strip_code
-from ...module_utils.redis import acl, flavors, modes, source_spec, topology
+from ...module_utils.redis import acl, data_files, flavors, modes, source_spec, topology
 from ...module_utils.redis.cluster.spec import ClusterSpec
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.instance.results import ConfigResult, InstanceReport
@@ -575,6 +575,13 @@ class RedisInstance(RedisHost):
             needs_daemon_reload=not needs_restart,
         )
 
+    def _build_aof_check(self) -> FileTemplate:
+        values = self.spec.directives
+        directives = ("dbfilename", "appenddirname", "appendfilename")
+        names = [str(values.get(name) or data_files.DEFAULTS[name]) for name in directives]
+        drop_in = self._build_drop_in("cistern-verify-aof.conf", conf=self.conf_path, names=names)
+        return dataclasses.replace(drop_in, absent=str(values.get("appendonly")).lower() not in ("true", "yes"))
+
     @property
     def start_guard_file(self) -> FileTemplate:
         # During a removal, the deployment may no longer exist.
@@ -597,6 +604,7 @@ class RedisInstance(RedisHost):
             dataclasses.replace(self._build_drop_in("cistern-oom.conf", needs_restart=True), unless_container=True),
             self.start_guard_file,
             dataclasses.replace(self._build_drop_in("cistern-start-guard.conf"), absent=not self.mode.linked),
+            self._build_aof_check(),
             build_file_spec(
                 f"/etc/logrotate.d/{self.name}-cistern",
                 template="etc/logrotate.d/redis.j2",

@@ -6,8 +6,10 @@ The doctor must print the same comparison as the run. Sizes lie on both sides of
 import os
 import re
 import shutil
+import subprocess
 import time
 
+import local_aof_check
 import pytest
 import workload
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
@@ -34,6 +36,7 @@ class Case:
         self.deployment = Deployment(network, redis_config=config)
         [self.server] = self.deployment.instances
         self.server.host.overrides["module_utils.redis.aof.CHECK_RDB"] = find_program("redis-check-rdb")
+        local_aof_check.enable(self.server)
         self.deployment.converge()
         self.directory = self.server.data_directory
         workload.write(self.server, keys, value_bytes=value_bytes)
@@ -364,12 +367,36 @@ def test_damage_in_a_large_increment_is_found_before_the_server_reports_it(netwo
     case.recover(expected)
 
 
+@pytest.mark.parametrize(
+    ("config", "pattern"),
+    [({}, "**/appendonly.aof*"), ({"save": []}, "*/*.manifest"), ({"dbfilename": "a$b%n.rdb"}, "**/appendonly.aof*")],
+    ids=["aof", "manifest", "special characters"],
+)
+def test_boot_without_the_aof_fails_and_a_run_then_loads_the_remaining_files(network, config, pattern):
+    case = Case(network, **config)
+    expected = case.change("inserts")
+    case.server.service.stop()
+    for path in [*case.directory.glob(pattern)] or pytest.skip("needs Redis 7"):
+        path.unlink()
+    with pytest.raises(RuntimeError, match=IGNORED):
+        case.server.service.start()
+    case.recover(expected, is_confirmed=False)
+
+
+def test_systemd_accepts_the_check_for_a_missing_aof(network, tmp_path):
+    unit = tmp_path / "check.service"
+    unit.write_text(local_aof_check.get_drop_in(Case(network).server).read_text() + "\nExecStart=/bin/true\n")
+    done = subprocess.run([find_program("systemd-analyze"), "verify", unit], capture_output=True, text=True)
+    assert not done.returncode and unit.name not in done.stdout + done.stderr, done
+
+
 def test_snapshot_is_not_ignored_after_the_server_has_started_without_its_aof(network):
     case = Case(network)
     expected = case.save()
     case.server.service.stop()
     shutil.move(case.directory / case.last_file.relative_to(case.directory).parts[0], case.server.host.path("/lost"))
     wait_for_next_second()
+    local_aof_check.get_drop_in(case.server).unlink()
     case.server.service.start()
     case.write("SET", "late", 1)
     case.crash()

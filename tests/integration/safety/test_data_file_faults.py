@@ -10,6 +10,7 @@ import pwd
 import shutil
 import time
 
+import local_aof_check
 import local_host
 import local_start_guard
 import pytest
@@ -73,6 +74,7 @@ def create(network, size, mode, value_bytes=16, **variables):
         network, size, redis_mode=mode, redis_config=config, redis_start_guard_timeout=0, **variables
     )
     for each in deployment.instances:
+        local_aof_check.enable(each)
         each.service.popen_options |= {"user": USER.pw_uid, "group": USER.pw_gid, "extra_groups": []}
         for directory in (each.data_directory, each.log_file.parent, each.config_file.parent):
             os.chown(directory, USER.pw_uid, USER.pw_gid)
