@@ -67,7 +67,8 @@ def compare(settings: Settings, aof: Aof, log: str, limit: float) -> Comparison:
     writes = [each.st_mtime for path, each in parts.items() if not path.endswith(".manifest")]
     last_write, last_change = max(writes, default=0), max((each.st_ctime for each in parts.values()), default=0)
     created = data_files.read_header(settings, dump).created or status.st_mtime
-    is_final = bool(_SHUTDOWN.search(log)) and status.st_ctime <= _read_last_write(settings.get("logfile", ""))
+    logged = _read_last_write(settings.get("logfile", ""))
+    is_final = bool(_SHUTDOWN.search(log)) and status.st_ctime <= logged
     is_later = is_final or created > last_write
     # The header has whole seconds. `cp -p` and rsync keep a file's modification time, but not its change time.
     is_copied_in = status.st_ctime > last_change + COPY_SECONDS and not aof.defects
@@ -75,7 +76,7 @@ def compare(settings: Settings, aof: Aof, log: str, limit: float) -> Comparison:
     snapshot = [Segment(dump, 0, status.st_size)]
 
     def judge() -> Verdict:
-        if is_final and last_change <= status.st_mtime and not (aof.defects or aof.is_cut):
+        if is_final and last_change <= logged and not (aof.defects or aof.is_cut):
             return Verdict.SAME
         if not is_copied_in and _is_base_later(settings, aof, log, created, status.st_mtime):
             return Verdict.OLDER

@@ -413,3 +413,13 @@ def test_refusal_admits_that_the_copies_could_not_be_compared(network):
     case.server.host.overrides["module_utils.host.memory.read_available_bytes"] = lambda: 1 << 20
     assert "cannot know" in case.refuse(IGNORED, AOF)
     case.recover(expected)
+
+
+def test_start_after_a_clean_shutdown_needs_no_temporary_server(network):
+    case = Case(network)
+    expected = case.change("updates")
+    wait_for_next_second()
+    case.server.service.stop()
+    case.server.host.overrides["module_utils.host.memory.read_available_bytes"] = lambda: 1 << 20
+    assert IGNORED not in diagnose_deployment(case.deployment).output
+    case.recover(expected, is_confirmed=False)
