@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import contextlib
 import functools
+import io
 import itertools
 import re
 import select
@@ -365,6 +366,9 @@ class Connection:
                 yield b""
             if header.startswith(b"-"):
                 raise ErrorReply(header[1:].decode(errors="replace").strip())
+            if delimited := re.fullmatch(rb"\$EOF:(.{40})\r\n", header):
+                yield from _read_until_delimiter(stream, delimited[1])
+                return
             if not re.fullmatch(rb"\$\d+\r\n", header):
                 raise ConnectionError("the server did not send a snapshot")
             remaining = int(header[1:])
@@ -373,6 +377,17 @@ class Connection:
                     raise ConnectionError("the server closed the connection")
                 remaining -= len(block)
                 yield block
+
+
+def _read_until_delimiter(stream: io.BufferedReader, delimiter: bytes) -> Iterator[bytes]:
+    """Yield a snapshot of unknown size, which a server sends after REPLCONF capa eof."""
+    end = b""
+    while end != delimiter:
+        if not (block := stream.read1(SNAPSHOT_BLOCK_BYTES)):
+            raise ConnectionError("the server closed the connection")
+        block = end + block
+        end = block[-len(delimiter) :]
+        yield block[: -len(delimiter)]
 
 
 class Client:

@@ -104,7 +104,7 @@ def fetch_rdb(monkeypatch, tmp_path):
         tool.chmod(0o755)
         monkeypatch.setattr(rdb, "CLI", str(tool))
         job = Job(port=6380)
-        return rdb.download_rdb(job, CLIENT, str(tmp_path / "dump.rdb"))
+        return rdb._download_with_cli(job, CLIENT, str(tmp_path / "dump.rdb"))
 
     return fetch
 

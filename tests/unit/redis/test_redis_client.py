@@ -250,9 +250,16 @@ def test_pipeline_returns_strings_and_raises_the_first_error(server):
 
 @pytest.mark.parametrize(
     ("reply", "error"),
-    [(b"\n\n$5\r\nREDIS", None), (b"$9\r\nREDIS", ConnectionError), (b"\n-NOMASTERLINK\r\n", connection.ErrorReply)],
+    [
+        (b"\n\n$5\r\nREDIS", None),
+        (b"$9\r\nREDIS", ConnectionError),
+        (b"\n-NOMASTERLINK\r\n", connection.ErrorReply),
+        (b"\n$EOF:%s\r\nREDIS%s" % (b"ab" * 20, b"ab" * 20), None),
+        (b"$EOF:%s\r\nREDIS%s" % (b"ab" * 20, b"ab" * 19), ConnectionError),
+    ],
 )
-def test_client_streams_an_rdb_snapshot_or_raises_an_error(server, reply, error):
+def test_client_streams_an_rdb_snapshot_or_raises_an_error(server, monkeypatch, reply, error):
+    monkeypatch.setattr(connection, "SNAPSHOT_BLOCK_BYTES", 3)
     port, replies, _seen, thread = server
     replies.append(reply + THEN_CLOSES)
     thread.start()

@@ -7,10 +7,12 @@ import math
 import os
 import re
 import subprocess
+import threading
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ...host import fs, wait
+from ...host import fs, versions, wait
 from ...host.findings import Finding
 from ...redis import connection, flavors, runtime, tls
 from ...redis.connection import LibraryClient
@@ -25,6 +27,7 @@ STALLED_SECONDS = 300
 PING_SECONDS = 0.05
 # Bytes that must remain free after the download.
 SPARE_BYTES = 256 << 20
+TRANSFER_REMEDY = "If the error is NOPERM or WRONGPASS, run cistern.core.redis to reset the ACL users"
 
 
 @dataclass(frozen=True)
@@ -64,10 +67,45 @@ def save_and_copy_rdb(job: Job, client: LibraryClient, path: str) -> None:
 
 
 def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:
-    """Download an RDB snapshot with `redis-cli --rdb`, and return the server's PING latency during the download.
+    """Download an RDB snapshot, and return the server's PING latency during the download.
 
     The file is not validated.
     """
+    version = connection.query_info(client, "server").get_text("valkey_version", "")
+    if version and versions.parse(version) >= (9,):
+        return _download_with_version(job, client, path, version)
+    return _download_with_cli(job, client, path)
+
+
+def _download_with_version(job: Job, client: LibraryClient, path: str, version: str) -> Latency:
+    """Request the snapshot as `valkey-cli --rdb` does, but also announce a version.
+
+    Valkey 9.1 sends an older RDB format to a client without a version, and aborts at a hash with expiring fields.
+    """
+    host, config = client.connection_pool.connection_kwargs["host"], job.config
+    failures: list[Exception] = []
+
+    def download() -> None:
+        try:
+            login = config.port, config.user, job.password
+            with connection.Connection(host, *login, seconds=STALLED_SECONDS, allow_expired=False) as transfer:
+                transfer.call("REPLCONF", "capa", "eof", "rdb-only", 1, "version", version)
+                with fs.open(path, "wb", permissions=0o600) as file:
+                    file.writelines(transfer.stream_snapshot())
+        except Exception as error:  # The main thread reports it.
+            failures.append(error)
+
+    # After a stall, the thread ends with the job.
+    copier = threading.Thread(target=download, daemon=True)
+    copier.start()
+    latency = _monitor_rdb_download(copier.is_alive, client, path)
+    if failures:
+        problem = f"cannot download the RDB file: {failures[0]}"
+        raise BackupFailed(Finding("BACKUP_TRANSFER_FAILED", problem, TRANSFER_REMEDY)) from failures[0]
+    return latency
+
+
+def _download_with_cli(job: Job, client: LibraryClient, path: str) -> Latency:
     host = client.connection_pool.connection_kwargs["host"]
     authorities = tls.find_ca_file(host, job.config.port)
     command = [CLI, "-h", host, "-p", str(job.config.port)]
@@ -81,27 +119,22 @@ def download_rdb(job: Job, client: LibraryClient, path: str) -> Latency:
         command, env=environment, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as copier:
         try:
-            latencies = _monitor_rdb_download(copier, client, path)
+            latencies = _monitor_rdb_download(lambda: copier.poll() is None, client, path)
             output = copier.stdout.read() if copier.stdout else ""
         finally:
             copier.kill()
     if copier.returncode:
         lines = [line for line in output.splitlines() if line.strip()]
-        raise BackupFailed(
-            Finding(
-                "BACKUP_TRANSFER_FAILED",
-                f"cannot download the RDB file: {lines[-1] if lines else copier.returncode}",
-                "If the error is NOPERM or WRONGPASS, run cistern.core.redis to reset the ACL users",
-            )
-        )
+        problem = f"cannot download the RDB file: {lines[-1] if lines else copier.returncode}"
+        raise BackupFailed(Finding("BACKUP_TRANSFER_FAILED", problem, TRANSFER_REMEDY))
     return latencies
 
 
-def _monitor_rdb_download(copier: subprocess.Popen[str], client: LibraryClient, path: str) -> Latency:
+def _monitor_rdb_download(is_running: Callable[[], bool], client: LibraryClient, path: str) -> Latency:
     """Measure PING latency until the RDB download ends, and raise BackupFailed if the download stalls."""
     latencies, size, since = [], -1, time.monotonic()
     for _elapsed in wait.poll(math.inf, PING_SECONDS):
-        if copier.poll() is not None:
+        if not is_running():
             break
         begun = time.perf_counter()
         client.ping()
