@@ -1,6 +1,7 @@
 """Copying and truncating the append-only file, and selecting a backup for point-in-time recovery."""
 
 import dataclasses
+import os
 import subprocess
 import types
 
@@ -54,6 +55,26 @@ def test_aof_without_timestamps_has_no_time_range(server, tmp_path):
     (tmp_path / "appendonlydir/appendonly.aof.5.incr.aof").write_bytes(b"*1\r\n$4\r\nPING\r\n")
     found = aof.copy_aof(server["aof"], str(tmp_path / "copy"))
     assert (found.since, found.until) == (None, None) and found.size
+
+
+@pytest.mark.parametrize(
+    ("content", "modified", "expected"),
+    [
+        (b"#TS:1000\r\nPING\r\n", 1000, (900, 2000)),
+        (b"PING\r\n#TS:1000\r\nPING\r\n", 1000, (999, 2000)),
+        (b"#TS:890\r\nPING\r\n#TS:2001\r\nPING\r\n", 2001, (890, 2001)),
+        (b"", 899, (900, 2000)),
+        (b"PING\r\n", 1500, (1500, 2000)),
+        (b"PING\r\n", 2001, (None, None)),
+    ],
+)
+def test_range_includes_idle_times_but_no_time_before_an_undated_command(server, tmp_path, content, modified, expected):
+    base, appended = (tmp_path / f"appendonlydir/appendonly.aof.5.{name}" for name in ("base.rdb", "incr.aof"))
+    appended.write_bytes(content)
+    os.utime(base, (900, 900))
+    os.utime(appended, (modified, modified))
+    found = aof.copy_aof(server["aof"], str(tmp_path / "copy"), complete_until=2000)
+    assert (found.since, found.until) == expected
 
 
 def test_finds_aof_timestamp_across_a_read_block_boundary(server, tmp_path, monkeypatch):

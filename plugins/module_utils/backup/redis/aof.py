@@ -16,6 +16,7 @@ from dataclasses import dataclass
 from ...host import fs
 from ...host.findings import Finding
 from ...redis import flavors
+from ...redis.info import Info
 from ..errors import BackupFailed, Damaged
 from . import rdb
 from .job import AofLocation
@@ -29,17 +30,25 @@ _BLOCK = 1 << 20
 
 @dataclass(frozen=True)
 class AofCopy:
-    """The first and last timestamp of a copied AOF on the server's clock, and its size. None without an AOF."""
+    """The first and last second that a copied AOF can reproduce, and its size. None without an AOF."""
 
     since: int | None = None
     until: int | None = None
     size: int | None = None
 
 
-def copy_aof(aof: AofLocation | None, directory: str) -> AofCopy:
+def is_up_to_date(persistence: Info) -> bool:
+    """Whether the server appends each write to its AOF. After a full synchronization, it waits for a rewrite."""
+    statuses = {persistence.get_text(name, "") for name in ("aof_last_write_status", "aof_last_bgrewrite_status")}
+    is_rewriting = persistence.is_set("aof_rewrite_in_progress") or persistence.is_set("aof_rewrite_scheduled")
+    return persistence.is_set("aof_enabled") and statuses == {"ok"} and not is_rewriting
+
+
+def copy_aof(aof: AofLocation | None, directory: str, complete_until: int | None = None) -> AofCopy:
     """Copy the instance's append-only file (AOF) into a backup directory, and return its time range and size.
 
-    The copy is repeated if the server rewrites the AOF meanwhile.
+    The copy is repeated if the server rewrites the AOF meanwhile. `complete_until` is a Unix time up to which the AOF
+    is known to have every write. With it, the range includes the idle times before the first and after the last write.
     """
     if not aof:
         return AofCopy()
@@ -54,6 +63,7 @@ def copy_aof(aof: AofLocation | None, directory: str) -> AofCopy:
             )
             for name in manifest:
                 fs.copy(os.path.join(source, name), os.path.join(to, name))
+            modified = [int(fs.stat(os.path.join(source, name)).st_mtime) for name in manifest]
             if _read_manifest(source, aof.file) == manifest:
                 break
         except FileNotFoundError:  # A rewrite deleted the file.
@@ -71,8 +81,29 @@ def copy_aof(aof: AofLocation | None, directory: str) -> AofCopy:
     fs.copy(os.path.join(source, name), os.path.join(to, name))
     # The last command may be incomplete.
     _run_redis_check_aof("--fix", _list_paths_to_check(os.path.join(to, name))[-1])
-    since, until = _read_aof_time_range(os.path.join(to, manifest[-1]))
+    last = os.path.join(to, manifest[-1])
+    since, until = _read_aof_time_range(last)
+    if complete_until and (earliest := _find_earliest_time(last, since, modified)) <= complete_until:
+        since, until = earliest, max(until or 0, complete_until)
     return AofCopy(since, until, sum(map(_get_file_size, _list_files(to))))
+
+
+def _find_earliest_time(path: str, first_timestamp: int | None, modified: list[int]) -> int:
+    """Return the first second that the AOF can reproduce. `modified` has the files' modification times; `path` is last.
+
+    Commands precede the first timestamp if they are from the second of a rewrite, or older than aof-timestamp-enabled.
+    """
+    if first_timestamp is None:
+        return max(modified)
+    rewritten = max(modified[:-1], default=first_timestamp)
+    has_undated_commands = _read_leading_timestamp(path) is None
+    return min(first_timestamp, max(rewritten, first_timestamp - 1) if has_undated_commands else rewritten)
+
+
+def _read_leading_timestamp(path: str) -> int | None:
+    with fs.open(path, "rb") as file:
+        found = _TIME.match(file.read(32))
+    return int(found[1]) if found else None
 
 
 def _read_manifest(directory: str, name: str) -> list[str]:
@@ -126,8 +157,14 @@ def truncate_aof(directory: str, moment: float) -> str:
                 "To restore without point-in-time recovery, set redis_restore_to to a backup ID",
             )
         )
-    _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), _list_paths_to_check(path)[-1])
-    return os.path.basename(path).removesuffix(".manifest")
+    copy, name = os.path.split(path.removesuffix(".manifest"))
+    last = os.path.join(copy, _read_manifest(copy, name)[-1])
+    if (_read_leading_timestamp(last) or 0) > moment:
+        # redis-check-aof refuses to empty a file.
+        fs.open(last, "wb").close()
+    else:
+        _run_redis_check_aof("--truncate-to-timestamp", str(int(moment)), _list_paths_to_check(path)[-1])
+    return name
 
 
 def _list_paths_to_check(manifest: str) -> list[str]:

@@ -170,7 +170,10 @@ def create_snapshot(job: Job, tags: Sequence[str], moment: int | None = None) ->
             latency = rdb.download_rdb(job, client, path)
         keyspace = Keyspace(before, count_keys(client))
         drawn = samples.select_unchanged_sampled_keys(job.connect, drawn)
-        return Copy(at, keyspace, drawn, latency, aof.copy_aof(job.config.aof, job.path("copy")))
+        # From the second of `at` on, a restore selects this backup's RDB file.
+        is_complete = job.config.aof and aof.is_up_to_date(query_info(client, "persistence"))
+        log = aof.copy_aof(job.config.aof, job.path("copy"), int(at) - 1 if is_complete else None)
+        return Copy(at, keyspace, drawn, latency, log)
 
     if job.config.has_slots:
         copy, ranges, cluster = shards.copy_shard_and_retry_if_slots_moved(job, client, copy_rdb_and_aof)
