@@ -75,7 +75,7 @@ class User:
     path: FilePath = ""
     # For other users, only the SHA-256 hashes of the passwords are known.
     digests: list[Secret] = field(default_factory=list)
-    # {series, such as "6.0": the rules that replace `rules` on that series}
+    # {series such as "6.0", or major version such as "8": the rules that replace `rules` there}
     rules_by_series: dict[str, str] = field(default_factory=dict)
 
 
@@ -136,7 +136,7 @@ def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> 
     series = versions.to_text(versions.parse_series(version)) if version else ""
 
     def select_rules(user: User) -> str:
-        words = user.rules_by_series.get(series, user.rules).split()
+        words = user.rules_by_series.get(series, user.rules_by_series.get(series.partition(".")[0], user.rules)).split()
         return " ".join(word for word in words if is_rule_supported(word, version))
 
     return [dataclasses.replace(user, rules=select_rules(user)) for user in users]

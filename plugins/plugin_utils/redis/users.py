@@ -14,12 +14,20 @@ from .spec import Instance, Sentinel, User
 # every version (src/replication.c, src/sentinel.c).
 REPLICA, SENTINEL = acl.REPLICA, acl.SENTINEL
 INTERNAL_USER_RULES = {
-    REPLICA: "+psync +replconf +ping",
+    # Valkey's dual-channel replication sends SYNC.
+    REPLICA: "+psync +sync +replconf +ping",
     SENTINEL: (
         "allchannels +multi +exec +slaveof +ping +info +role +publish +subscribe +config|rewrite +client|setname "
         "+client|kill +script|kill"
     ),
 }
+# From Valkey 9 on, a Sentinel pauses the primary and sends it FAILOVER, if the operator requests COORDINATED.
+COORDINATED_FAILOVER_RULES = "+failover +client|pause +client|unpause"
+# CLUSTER MIGRATESLOTS of Valkey 9 logs in to the target like a replica, and sends the slots' data and the clients'
+# concurrent writes as commands. Redis authenticates its migrations with the cluster's internal secret instead.
+SLOT_IMPORT_RULES = "~* +@write -@dangerous -function +restore +sort +select +multi +exec +cluster|syncslots"
+# The major versions that lack both features, and reject some of their rules.
+MAJORS_BEFORE_9 = ("6", "7", "8")
 
 # The default rules of an application's user. The exceptions to -@dangerous read no secret and change no setting:
 # BullMQ and Sidekiq send INFO, redis-rb ROLE, RQ CLIENT LIST, and Django's cache.clear() FLUSHDB. Before Redis 7.0, all
@@ -77,11 +85,20 @@ def build_internal_users(instance: Instance) -> list[acl.User]:
     needed = [*([REPLICA] if instance.mode.linked else []), *([SENTINEL] if instance.mode.has_sentinels else [])]
     return [
         acl.User(acl.ADMIN, "~* &* +@all", digests=[_hash(instance.password)]),
-        *(
-            acl.User(name, INTERNAL_USER_RULES[name], digests=[_hash(get_peer_password(instance, name))])
-            for name in needed
-        ),
+        *(_build_peer_user(instance, name) for name in needed),
     ]
+
+
+def _build_peer_user(instance: Instance, name: str) -> acl.User:
+    rules = INTERNAL_USER_RULES[name]
+    from_9 = {SENTINEL: COORDINATED_FAILOVER_RULES, REPLICA: SLOT_IMPORT_RULES if instance.mode.has_slots else ""}[name]
+    return acl.User(
+        name,
+        # The exclusions in `from_9` must not remove the replication commands.
+        f"{from_9} {rules}".strip(),
+        digests=[_hash(get_peer_password(instance, name))],
+        rules_by_series=dict.fromkeys(MAJORS_BEFORE_9, rules) if from_9 else {},
+    )
 
 
 def list_users_to_remove(instance: Instance) -> list[str]:
