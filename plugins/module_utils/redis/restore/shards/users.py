@@ -51,6 +51,9 @@ class WriteBlock:
         rules = ["on", f">{self.password}", "~*", "+@write", "+select", "+ping"]
         self.nodes.command(endpoint, "ACL", "SETUSER", USER, "reset", *rules)
         for name, words in users.items():
+            # No client can use a disabled `default`, but it replays the AOF, and CONFIG REWRITE would save the block.
+            if name == acl.DEFAULT and "off" in words:
+                continue
             # Only one host has the journal, but each host abandons a restore by itself.
             original = acl.select_command_rules(words)
             self.nodes.command(endpoint, "ACL", "SETUSER", acl.ORIGINAL_PREFIX + name, "reset", *original)
