@@ -6,6 +6,8 @@ The harness is in tests/support:
     local_services    the replacement for systemd; start, stop, kill and freeze a process
     local_redis       plain servers, replicas, Sentinels and clusters
     local_deployment  Redis deployments configured by the collection's modules
+    local_production  the same, with the production checklist turned on
+    workload          the test data, and the comparison of content
     local_role        a role's variables and templates
 """
 
@@ -31,7 +33,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def pytest_collection_modifyitems(config, items):
-    """Deselect the tests that need conda-forge, unless -m names their marker."""
+    """Deselect the tests that download a server, unless -m names their marker."""
     if "newest_server" not in config.getoption("markexpr"):
         config.hook.pytest_deselected(items=[item for item in items if item.get_closest_marker("newest_server")])
         items[:] = [item for item in items if not item.get_closest_marker("newest_server")]

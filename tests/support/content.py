@@ -74,14 +74,18 @@ def as_list(servers):
     return [servers] if is_single else list(servers)
 
 
-def read(servers):
-    """Return the Content of one server, which may be a replica, or of the primaries among the nodes of a Cluster."""
+def read(servers, functions=True):
+    """Return the Content of one server, which may be a replica, or of the primaries among the nodes of a Cluster.
+
+    Turn `functions` off for an application's user, which may not list the libraries.
+    """
     servers = as_list(servers)
     if len(servers) == 1:
-        return _read_server(servers[0])
+        return _read_server(servers[0], functions)
     nodes = _describe_cluster_nodes(servers)
     assert all(nodes), "read one server, or the nodes of a Cluster"
-    return _merge_shards([_read_server(server) for server, node in zip(servers, nodes) if "master" in node[2]])
+    primaries = [server for server, node in zip(servers, nodes) if "master" in node[2]]
+    return _merge_shards([_read_server(server, functions) for server in primaries])
 
 
 def list_differences(actual, expected, tolerance_ms=0):
@@ -173,7 +177,7 @@ def _merge_shards(shards):
     return Content(items, libraries, max(shard.precision_ms for shard in shards))
 
 
-def _read_server(server):
+def _read_server(server, functions):
     with RawConnection(server) as connection:
         if connection.describe_cluster_node():
             connection.call("READONLY")
@@ -182,7 +186,8 @@ def _read_server(server):
         for database in (int(name[2:]) for name in connection.info("keyspace")):
             connection.call("SELECT", database)
             items |= {(database, key): item for key, item in _read_database(connection, is_exact).items()}
-        listed = connection.call("FUNCTION", "LIST", "WITHCODE") if connection.has_command("FCALL") else []
+        has_functions = functions and connection.has_command("FCALL")
+        listed = connection.call("FUNCTION", "LIST", "WITHCODE") if has_functions else []
     libraries = {each[b"library_name"].decode(): {each[b"library_code"]} for each in map(parse_pairs, listed)}
     return Content(items, libraries, 0 if is_exact else TTL_PRECISION_MS)
 

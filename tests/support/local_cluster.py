@@ -10,6 +10,19 @@ from local_deployment import Deployment
 from local_redis import PASSWORD
 
 
+def remove_nodes(deployment, nodes):
+    """Move all slots off these nodes, stop them, and remove them from the cluster and the inventory."""
+    names = {node.name for node in nodes}
+    leaving = [member for member in deployment.describe().cluster_nodes if member.host in names]
+    for node in nodes:
+        deployment.instances.remove(node)
+    cluster = records.dump(dataclasses.replace(build_cluster_spec(deployment.describe()), leaving=leaving))
+    deployment.configure_cluster(poll=600, cluster=cluster)
+    for node in nodes:
+        node.service.stop()
+    deployment.configure_cluster(poll=600, cluster=cluster)
+
+
 class LocalCluster(ClusterView):
     """Three shards with one replica each. `variables` are group variables of the deployment."""
 
@@ -30,16 +43,7 @@ class LocalCluster(ClusterView):
         return nodes
 
     def remove(self, nodes):
-        """Move all slots off these nodes, stop them, and remove them from the cluster and the inventory."""
-        names = {node.name for node in nodes}
-        leaving = [member for member in self.deployment.describe().cluster_nodes if member.host in names]
-        for node in nodes:
-            self.nodes.remove(node)
-        cluster = records.dump(dataclasses.replace(build_cluster_spec(self.deployment.describe()), leaving=leaving))
-        self.configure(cluster=cluster)
-        for node in nodes:
-            node.service.stop()
-        self.configure(cluster=cluster)
+        remove_nodes(self.deployment, nodes)
 
     def switch_over(self, replica, **options):
         """Run redis_switchover."""

@@ -31,7 +31,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployme
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.check import Check, Request
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spec
 from local_host import ModuleFailed
-from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server
+from local_redis import PASSWORD, PORT, SENTINEL_PORT, Sentinel, Server, is_redis_6
 from local_start_guard import run_start_guard
 
 # The machine has room for any maxmemory.
@@ -50,6 +50,9 @@ class _Managed(Server):
         addresses = dict.fromkeys(("ansible_host", "redis_address"), self.address)
         addresses |= dict.fromkeys(("redis_bind", "redis_sentinel_bind"), [self.address])
         return {"inventory_hostname": self.name, **addresses, **self.deployment.variables, **self.variables}
+
+    def client(self, **options):
+        return super().client(**self.deployment.tls_options | options)
 
     def role_variables(self, **play):
         """Return the variables that the role's model receives on this host, with these play variables."""
@@ -92,7 +95,7 @@ class ManagedInstance(_Managed):
 
     @property
     def port(self):
-        return self.hostvars["redis_port"]
+        return self.hostvars["redis_tls_port" if self.deployment.tls_options else "redis_port"]
 
     @property
     def username(self):
@@ -110,18 +113,23 @@ class ManagedInstance(_Managed):
 
 
 class ManagedSentinel(_Managed, Sentinel):
-    module, kind, username = "redis_sentinel", "sentinel", "cistern-admin"
+    module, kind = "redis_sentinel", "sentinel"
 
     def describe_desired_state(self, variables):
         return redis_sentinel.Sentinel(variables).describe_desired_sentinel_state()
 
     @property
     def port(self):
-        return self.hostvars["redis_sentinel_port"]
+        return self.hostvars["redis_sentinel_tls_port" if self.deployment.tls_options else "redis_sentinel_port"]
+
+    @property
+    def username(self):
+        """A Sentinel of Redis 6.0 has no ACL users."""
+        return None if is_redis_6(minor=0) else "cistern-admin"
 
     @property
     def password(self):
-        return self.passwords[0]
+        return self.passwords[0 if self.username else 1]
 
     @property
     def passwords(self):
@@ -139,6 +147,9 @@ class Deployment:
 
     In Sentinel mode each host also has a Sentinel. Nothing runs before converge() or configure().
     """
+
+    # The redis-py options with which client() connects to the TLS ports instead.
+    tls_options = {}
 
     def __init__(self, network, size=1, name="cache", **variables):
         self.network, self.name, self.instances, self.sentinels = network, name, [], []

@@ -3,6 +3,9 @@
 Use local_deployment for servers that the collection configures. Directives are passed as {name: value}.
 """
 
+import functools
+import subprocess
+
 import redis
 from local_services import find_program
 from redis.backoff import NoBackoff
@@ -72,6 +75,16 @@ class Sentinel(Server):
     program, config_name, port = "redis-sentinel", "sentinel.conf", SENTINEL_PORT
 
 
+def is_redis_6(minor=""):
+    """Whether the tests run Redis 6, or only the series 6.`minor`."""
+    return f" v=6.{minor}" in _read_version(find_program("redis-server"))
+
+
+@functools.cache
+def _read_version(program):
+    return subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout
+
+
 def _configure_and_start(server, directives):
     common = {"bind": server.address, "port": server.port, "dir": server.data_directory, "requirepass": PASSWORD}
     directives = common | {"supervised": "auto"} | directives
@@ -84,7 +97,9 @@ def _configure_and_start(server, directives):
 def start_server(network, directives=None, name=None):
     """Start a server without persistence on a new host."""
     server = Server(network.add_host(name))
-    defaults = {"save": '""', "masterauth": PASSWORD, "repl-diskless-sync-delay": 0, "bind-source-addr": server.address}
+    defaults = {"save": '""', "masterauth": PASSWORD, "repl-diskless-sync-delay": 0}
+    if not is_redis_6():  # That version connects from the first address in `bind`.
+        defaults["bind-source-addr"] = server.address
     return _configure_and_start(server, defaults | (directives or {}))
 
 
@@ -125,7 +140,7 @@ def start_cluster(network, shards=3, replicas=0, directives=None):
     for index, node in enumerate(nodes):
         node.call("CLUSTER", "SET-CONFIG-EPOCH", index + 1)
         if index < shards:
-            node.call("CLUSTER", "ADDSLOTSRANGE", SLOTS * index // shards, SLOTS * (index + 1) // shards - 1)
+            node.call("CLUSTER", "ADDSLOTS", *range(SLOTS * index // shards, SLOTS * (index + 1) // shards))
         for other in nodes[:index]:
             node.call("CLUSTER", "MEET", other.address, other.port)
     for index, node in enumerate(nodes[shards:]):

@@ -15,18 +15,31 @@ import uuid
 from pathlib import Path
 
 import conda
+import debian_servers
 
 LAB_PROGRAMS = Path(__file__).resolve().parents[2] / "lab/.state/bin"
 # "redis" or "valkey": run that server's newest release instead of the distribution's Redis, with the paths of Redis.
 NEWEST = os.environ.get("REDIS_TEST_NEWEST")
+# A key of RELEASES, which takes precedence.
+RELEASE = os.environ.get("REDIS_TEST_RELEASE")
+# {name: a function that installs the release and returns the directory of its programs}
+RELEASES = {
+    "redis_6_0": lambda: debian_servers.install("redis", "bullseye"),
+    "redis_6_2": lambda: conda.install("redis-server", "6.2"),
+    "redis_8_0": lambda: debian_servers.install("redis", "trixie"),
+    "redis_newest": lambda: conda.install("redis-server"),
+    "valkey_8_1": lambda: debian_servers.install("valkey", "trixie"),
+    "valkey_newest": lambda: conda.install("valkey-server"),
+}
 # Longer than the 60 seconds that a backup job waits for a failover.
 TIMEOUT_SECONDS = 180
 
 
 def find_program(name):
     """Return the path of a program, preferring the one that set-up installed. Fail the test if there is none."""
-    if NEWEST and name.startswith("redis-"):
-        return str(conda.install(f"{NEWEST}-server") / name.replace("redis", NEWEST))
+    release = RELEASE or (NEWEST and f"{NEWEST}_newest")
+    if release and name.startswith("redis-"):
+        return str(RELEASES[release]() / name.replace("redis", release.partition("_")[0]))
     path = shutil.which(name, path=LAB_PROGRAMS) or shutil.which(name)
     assert path, f"{name} is not installed; run lab/bootstrap"
     return path

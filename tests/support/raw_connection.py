@@ -4,7 +4,8 @@ import contextlib
 
 import redis
 
-BATCH_SIZE = 1000
+# The buffers of a batch count towards maxmemory.
+BATCH_SIZE = 100
 
 
 def parse_pairs(reply):
@@ -19,7 +20,9 @@ class RawConnection(contextlib.AbstractContextManager):
             client = server
         else:
             client = server.client() if hasattr(server, "client") else server.redis()
-        options = {**client.connection_pool.connection_kwargs, "decode_responses": False, "db": 0, **(login or {})}
+        # Without driver_info, redis-py does not send CLIENT SETINFO, which Redis 6 would log as a denied command.
+        own = {"decode_responses": False, "db": 0, "driver_info": None}
+        options = {**client.connection_pool.connection_kwargs, **own, **(login or {})}
         self._connection = client.connection_pool.connection_class(**options)
 
     def __exit__(self, *_exception):

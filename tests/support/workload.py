@@ -45,24 +45,30 @@ class _Group:
     commands: list
 
 
-def write(servers, keys=KEYS, *, prefix=PREFIX, value_bytes=16, databases=True, functions=True, login=None):
+def write(
+    servers, keys=KEYS, *, prefix=PREFIX, value_bytes=16, databases=True, functions=True, field_expiry=True, login=None
+):
     """Write exactly `keys` keys that start with `prefix` and a colon, and return the servers' whole Content.
 
     Use another prefix to add to earlier data. Every kind of data is present from 40 keys on. Each key beyond
-    those has an incompressible value of `value_bytes`. Without `databases`, all keys are in database 0. `login` is
-    {"username": ..., "password": ...} of the user that writes.
+    those has an incompressible value of `value_bytes`. Without `databases`, all keys are in database 0. Without
+    `functions`, no library is written or read. `login` is {"username": ..., "password": ...} of the user that writes.
 
     Servers outside a Cluster must be one primary. If only some primaries of a Cluster are given, they get all the keys.
+    A hash tag in `prefix` puts all keys into one slot, whose owner must be among `servers`.
     """
     servers = as_list(servers)
     owners = _find_slot_owners(servers)
     with RawConnection(servers[0]) as connection:
-        builder = _Builder(connection, prefix, value_bytes, functions)
+        builder = _Builder(connection, prefix, value_bytes, functions, field_expiry)
         last_database = 0 if owners or not databases else _count_databases(connection) - 1
     assert owners or len(servers) == 1, "write to one primary, or to the nodes of a Cluster"
 
-    commands = {index: builder.load_library() for index in set(owners.values()) or {0}}
-    numbers = (number for number in itertools.count() if not owners or key_slot(b"%d" % number) in owners)
+    def find_owner(number):
+        return owners.get(key_slot(f"{prefix}:{{{number}}}".encode())) if owners else 0
+
+    commands = {index: [] for index in set(owners.values()) or {0}}
+    numbers = (number for number in itertools.count() if find_owner(number) is not None)
     selected = 0
     for kind, number in zip(builder.list_kinds(), numbers):
         if keys == 0:
@@ -71,14 +77,17 @@ def write(servers, keys=KEYS, *, prefix=PREFIX, value_bytes=16, databases=True, 
         if len(group.keys) > keys:
             continue
         keys -= len(group.keys)
-        queue = commands[owners[key_slot(b"%d" % number)] if owners else 0]
+        queue = commands[find_owner(number)]
         if (database := min(DATABASES[number % len(DATABASES)], last_database)) != selected:
             queue.append(("SELECT", selected := database))
         queue += group.commands
     for index, queue in commands.items():
+        # An application's user may call functions, but not load them.
+        with RawConnection(servers[index]) as connection:
+            connection.call_all(builder.load_library())
         with RawConnection(servers[index], login) as connection:
             connection.call_all(queue)
-    return read(servers)
+    return read(servers, functions)
 
 
 def _find_slot_owners(servers):
@@ -103,9 +112,9 @@ def _interleave(*columns):
 class _Builder:
     """Builds the commands that one server supports."""
 
-    def __init__(self, connection, prefix, value_bytes, functions):
+    def __init__(self, connection, prefix, value_bytes, functions, field_expiry):
         self.prefix, self.value_bytes = prefix, value_bytes
-        self.has_field_expiry = connection.has_command("HPEXPIREAT")
+        self.has_field_expiry = field_expiry and connection.has_command("HPEXPIREAT")
         self.library = re.sub(r"\W", "_", prefix) if functions and connection.has_command("FCALL") else None
         self.random = random.Random(prefix)
         self.expiry = int(time.time() * 1000) + 2 * DAY_MS
@@ -123,9 +132,9 @@ class _Builder:
         return itertools.chain(repeated, once, itertools.cycle([*repeated, "string"]))
 
     def build(self, kind, number):
-        key = f"{self.prefix}:{{{number}}}:{kind}".encode() + (BINARY if kind == "binary" else b"")
+        key = f"{self.prefix}:{{{number}}}.{kind}".encode() + (BINARY if kind == "binary" else b"")
         if kind in ("transaction", "script", "function"):
-            keys = [key, key + b":log"]
+            keys = [key, key + b".log"]
             commands = self._write_atomically(kind, *keys)
         else:
             keys = [key]

@@ -7,7 +7,7 @@ from raw_connection import RawConnection
 
 
 @pytest.fixture(scope="module")
-def server(module_network):
+def server(module_network, release):
     return start_server(module_network)
 
 
@@ -19,7 +19,7 @@ def expected(server):
 
 def find(content, kind):
     """Return (database, key) of the first key of a kind."""
-    return next(name for name in sorted(content.items) if name[1].endswith(f"}}:{kind}".encode()))
+    return next(name for name in sorted(content.items) if name[1].endswith(f"}}.{kind}".encode()))
 
 
 @pytest.mark.parametrize("keys", [1, 2, 40, 41, 1001])
