@@ -15,6 +15,7 @@ from datetime import datetime
 from urllib.parse import urlencode
 
 import users
+from content import Content
 from doctor_run import RELAXED_THRESHOLDS
 from stack import DELETE, REVERT, Machine, Run, Snapshot, Stack
 from table import REFUSED, RESTART, SENTINEL_RESTART, Step
@@ -251,6 +252,8 @@ class Session:
     reports: str = ""
     saves_runs: bool = False
     has_predicted_refusal: bool = False
+    # What the application wrote to Redis before the first step.
+    content: Content | None = None
 
     @classmethod
     def provision(cls, stack: Stack) -> Session:
@@ -263,7 +266,11 @@ class Session:
     @classmethod
     def begin(cls, stack: Stack) -> Session:
         first = stack.take_snapshot()
-        return cls(stack, first, snapshots={"{}": first})
+        session = cls(stack, first, snapshots={"{}": first})
+        if stack.name != "citus":
+            with session.write_as_both_users() as (application, _other):
+                session.content = application.write_content()
+        return session
 
     @contextlib.contextmanager
     def write(self, login: users.Login) -> Iterator[User]:
@@ -290,11 +297,15 @@ class Session:
     def check_data(self, reader: User) -> Iterator[str]:
         try:
             lost = [at for workload in self.workloads for at in reader.find_lost(workload)]
+            compares = self.content is not None and reader.login.user == users.APPLICATION
+            differences = reader.compare_content(self.content) if compares else []
         except users.CLIENT_ERRORS as error:
             yield f"users: {reader.login} cannot read: {error!r}"
             return
         if lost := [at for at in lost if not any(begin <= at <= end for begin, end in self.excused)]:
             yield f"data: {len(lost)} acknowledged writes are lost"
+        if differences:
+            yield f"data: {len(differences)} keys differ: {'; '.join(differences[:5])}"
 
     def check_users(self, both: list[User]) -> list[str]:
         """A user whose settings the step has changed connects with the new ones, and finds all earlier writes."""

@@ -14,9 +14,11 @@ from collections.abc import Iterator
 import citus_load
 import psycopg
 import redis
+import workload
 from cluster_load import ClusterLoad
+from content import MIGRATION_DELAY_MS
 from instances import start_forwarding
-from load import Load
+from load import Load, write_plainly
 from redis.exceptions import RedisClusterException
 from stack import Stack
 from write_ledger import compute_gaps, find_missing
@@ -27,6 +29,9 @@ STEADY_WRITES = 5
 # Long enough that a busy machine causes no errors.
 TIMEOUT_SECONDS = 10
 RECOVERY_SECONDS = 120
+# The Redis user with the default rules. The other one may run neither transactions nor scripts.
+APPLICATION = "shop"
+CONTENT_PREFIX = "content"
 CLIENT_ERRORS = (redis.RedisError, RedisClusterException, psycopg.Error, OSError)
 
 
@@ -114,6 +119,26 @@ class RedisUser:
         else:
             self.load = SingleLoad(address=endpoint, password=login.password, user=login.user)
         self.load.run += login.user
+        if login.user != APPLICATION:
+            self.load.methods = (write_plainly,)
+
+    @contextlib.contextmanager
+    def _connect_to_primaries(self) -> Iterator[list[redis.Redis]]:
+        with self.load.client() as client:
+            is_sharded = isinstance(self.load, ShardedLoad)
+            yield [client.get_redis_connection(each) for each in client.get_primaries()] if is_sharded else [client]
+
+    def write_content(self) -> workload.Content:
+        """Write the part of the workload that the application's permissions allow."""
+        with self._connect_to_primaries() as primaries:
+            content = workload.write(primaries, prefix=CONTENT_PREFIX, databases=False, functions=False)
+        return content.only(f"{CONTENT_PREFIX}:")
+
+    def compare_content(self, expected: workload.Content) -> list[str]:
+        with self._connect_to_primaries() as primaries:
+            actual = workload.read(primaries, functions=False).only(f"{CONTENT_PREFIX}:")
+        # A key can move to another shard in several steps.
+        return workload.list_differences(actual, expected, 10 * MIGRATION_DELAY_MS)
 
     def list_acknowledged(self) -> list[float]:
         return [write.at for write in self.load.writes[0]]

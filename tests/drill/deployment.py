@@ -6,6 +6,8 @@ import time
 import faults
 import instances
 import redis
+import workload
+from content import MIGRATION_DELAY_MS
 from load import Load
 
 
@@ -26,6 +28,7 @@ class Deployment:
         }
         self.options = []
         self.load = None
+        self.content = None
 
     def run_ids(self):
         """Return {name: run_id} for the reachable servers. The run_id changes on every restart."""
@@ -65,6 +68,18 @@ class Deployment:
     def provision(self):
         """Provision the deployment on new hosts."""
         self.run()
+
+    def _connect_to_primaries(self):
+        return [node.direct(seconds=60) for node in self.primaries()]
+
+    def write_content(self):
+        """Write data that no event may change."""
+        self.content = workload.write(self._connect_to_primaries(), prefix="content").only("content:")
+
+    def compare_content(self):
+        """Return the differences from the data of write_content(). Each slot move delays an expiry."""
+        actual = workload.read(self._connect_to_primaries()).only("content:")
+        return workload.list_differences(actual, self.content, 10 * MIGRATION_DELAY_MS)
 
     def settle(self):
         """Apply any changes that are expected after an event, before idempotence is checked."""

@@ -113,6 +113,8 @@ def measure(deployment, event, timeout, kind):
     try:
         load.verify()
         load.forget()
+        if differences := deployment.compare_content():
+            problems.append(f"{len(differences)} keys differ: {'; '.join(differences[:5])}")
     except ERRORS as error:
         problems.append(f"could not check for lost writes: {error!r}")
     result = load.result()
@@ -123,6 +125,7 @@ def measure(deployment, event, timeout, kind):
 def run_events(deployment, selected_events, kind=report.EventResult):
     """Run events in order and return their results. Stop if the deployment does not recover."""
     deployment.wait_until_healthy()
+    deployment.write_content()
     timeout = int(deployment.settings()[deployment.timeout]) / 1000
     results = []
     for number, event in enumerate(selected_events, 1):

@@ -6,7 +6,7 @@ import random
 import time
 
 import redis
-from load import TIMEOUT, Load
+from load import TIMEOUT, Load, write_in_script, write_plainly
 from redis.backoff import NoBackoff
 from redis.cluster import ClusterNode, RedisCluster
 from redis.crc import key_slot
@@ -35,6 +35,9 @@ class ClusterLoad(Load):
 
     `parts` maps each slot to the slot range in which its gaps are measured. The default is three equal ranges.
     """
+
+    # A transaction does not follow redirections without retries. Servers store and replicate a script as one.
+    methods = (write_plainly, write_in_script)
 
     def __init__(self, nodes, password, parts=None, **options):
         super().__init__(password=password, **options)

@@ -1,11 +1,9 @@
 """Inspect and populate a Redis Cluster without the collection's code, on lab hosts or on loopback."""
 
+import workload
 from cluster_load import ClusterLoad
-from contents import dump_keys
+from content import MIGRATION_DELAY_MS
 from waiting import wait_for
-
-# MIGRATE sends the remaining TTL, so the transfer time delays a key's expiry.
-EXPIRY_TOLERANCE_MS = 3000
 
 
 class ClusterView:
@@ -84,29 +82,17 @@ class ClusterView:
             self.call(primary, "FLUSHALL")
 
     def populate(self, count):
-        """Replace all data with strings and hashes, half of which expire. Return dump()."""
+        """Replace all keys with the workload, and return dump()."""
         self.flush()
-        with self.client() as client:
-            pipeline = client.pipeline()
-            for number in range(count):
-                key = f"user_profile:{number}"
-                if number % 3:
-                    pipeline.hset(key, mapping={"name": number, "raw": "\x00\r\n"})
-                else:
-                    pipeline.set(key, f"value {number}")
-                if number % 2:
-                    pipeline.expire(key, 100_000 + 100 * number)
-            pipeline.execute()
+        content = workload.write(map(self.connect, self.primaries()), count)
         self.wait_for_replication()
-        return self.dump()
+        return content
 
     def dump(self):
-        """Return {key: (value, expiry time in milliseconds)} for all shards."""
-        return {key: item for node in self.primaries() for (_db, key), item in dump_keys(self.connect(node)).items()}
+        """Return the Content of all shards."""
+        return workload.read(map(self.connect, self.primaries()))
 
-    def assert_data(self, expected):
-        """Assert that the cluster contains exactly the keys, values and expiry times of an earlier dump()."""
-        actual = self.dump()
-        assert actual.keys() == expected.keys()
-        for key, (value, expiry) in expected.items():
-            assert actual[key][0] == value and -1000 < actual[key][1] - expiry < EXPIRY_TOLERANCE_MS, key
+    def assert_data(self, expected, ignore=()):
+        """Assert that the primaries have exactly the content of an earlier dump(), except for these key prefixes."""
+        primaries = map(self.connect, self.primaries())
+        workload.assert_content(primaries, expected, ignore=ignore, tolerance_ms=MIGRATION_DELAY_MS)

@@ -6,7 +6,7 @@ import resource
 
 from waiting import wait_for
 
-# Room for the log and redis.conf, but not for the keys of local_keys.write_keys().
+# Room for the log and redis.conf, but not for 10,000 keys.
 MAX_FILE_BYTES = 128 << 10
 
 

@@ -1,33 +1,26 @@
-"""Write and count test keys on several Redis instances, given as {name: Instance}."""
+"""Helpers for the data and settings of several Redis instances, given as {name: Instance}."""
 
 import time
+import uuid
 
 import redis
-
-KEYS = 10_000
-
-
-def write_test_keys(all_instances, count=KEYS):
-    for instance in all_instances.values():
-        client = instance.redis()
-        client.flushall()
-        pipeline = client.pipeline(transaction=False)
-        for number in range(count):
-            pipeline.set(f"user_profile:{number}", number)
-        pipeline.execute()
+import workload
 
 
-def count_keys(all_instances):
-    return {name: instance.redis().dbsize() for name, instance in all_instances.items()}
+def replace_data(instance, keys=workload.KEYS, **options):
+    """Replace an instance's keys with the workload, and return its Content."""
+    instance.redis().flushall()
+    return workload.write(instance, keys, **options)
+
+
+def replace_with_new_values(instance, keys):
+    """Replace an instance's keys with values that a backup repository cannot deduplicate."""
+    return replace_data(instance, keys, prefix=uuid.uuid4().hex, value_bytes=250, functions=False)
 
 
 def describe_data_size(instance):
     client = instance.redis()
     return f"{client.dbsize()} keys, {client.info('memory')['used_memory_human']} used_memory"
-
-
-def build_expected_counts(all_instances, count=KEYS):
-    return dict.fromkeys(all_instances, count)
 
 
 def read_config_values(all_instances, name):
@@ -40,7 +33,7 @@ def restart_instances(all_instances):
 
 
 def save_snapshot(instance, command="save"):
-    """Run SAVE or BGSAVE, retrying while an automatic snapshot is in progress. 10,000 new keys trigger one."""
+    """Run SAVE or BGSAVE, retrying while an automatic snapshot is in progress."""
     deadline = time.monotonic() + 10
     while True:
         try:

@@ -5,7 +5,8 @@
     tests/support/load.py --address 10.213.5.11:6379 --json result.json   one server, until SIGTERM
 
 Set the passwords in REDIS_PASSWORD and SENTINEL_PASSWORD. Each write has a unique key. A write whose reply was lost may
-or may not have been applied, so it counts as failed and its key is not reused.
+or may not have been applied, so it counts as failed and its key is not reused. A write is a plain command, a
+transaction or a script. The last two set the key in two steps, so its value shows whether both have survived.
 """
 
 import argparse
@@ -32,8 +33,23 @@ TIMEOUT = 0.5
 RETRY_AFTER = (0.02, 0.05)
 
 
+def write_plainly(client, key, n):
+    client.set(key, n)
+
+
+def write_in_transaction(client, key, n):
+    client.pipeline().set(key, n - 1).incr(key).execute()
+
+
+def write_in_script(client, key, n):
+    client.eval("redis.call('SET', KEYS[1], ARGV[1]); return redis.call('INCR', KEYS[1])", 1, key, n - 1)
+
+
 class Load:
     """Writers and a reader that run during a `with` block, against the Sentinels' primary or a single `address`."""
+
+    # Each writer takes turns with these.
+    methods = (write_plainly, write_in_transaction, write_in_script)
 
     def __init__(
         self,
@@ -120,7 +136,7 @@ class Load:
             n = next(numbers)
             sent = time.monotonic()
             try:
-                client.set(make_key(self.run, writer, n), n)
+                self.methods[n % len(self.methods)](client, make_key(self.run, writer, n), n)
             except Exception as error:  # Any error would be visible to an application.
                 self._failed(error, client)
                 continue

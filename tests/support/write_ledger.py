@@ -40,7 +40,8 @@ def classify_error(error):
     """Return the server's error prefix, such as READONLY, or else the name of the exception class."""
     if isinstance(error, redis.ConnectionError) and "previous master is now a slave" in str(error):
         return "READONLY"  # redis-py hides it
-    first = getattr(error, "status_code", None) or str(error).split(" ")[0]
+    # redis-py puts its own text before the error of a transaction's command.
+    first = getattr(error, "status_code", None) or str(error).rpartition("caused error: ")[2].split(" ")[0]
     return first if isinstance(error, redis.RedisError) and first.isupper() else type(error).__name__
 
 

@@ -14,6 +14,7 @@ from unittest import mock
 import pytest
 import redis
 import tally_module
+import workload
 from adopted_inventory import read_host_variables
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
@@ -92,12 +93,13 @@ def test_first_run_keeps_the_packaged_modules_as_they_are(network, arguments):
         server.config_file.write_text(f"loadmodule {path}{arguments}\n{server.config_file.read_text()}")
         server.service.restart()
         server.call("TALLY.SET", "visits", 7)
-    before = server.client().module_list(), server.call("DBSIZE")
+    modules, expected = server.client().module_list(), workload.write(server)
     adopted = adopt([server])
     assert ("loadmodule" in adopted.hosts[server.name]["redis_host_config"]) == bool(arguments)
     [instance] = manage(network, adopted, [server]).converge().instances
     instance.configure("restart", force_restart=True)
-    assert (server.client().module_list(), server.call("DBSIZE")) == before
+    assert server.client().module_list() == modules
+    workload.assert_content(server, expected)
 
 
 def test_first_run_keeps_a_module_of_another_package_with_its_directives_and_acl_rules(network):

@@ -1,17 +1,20 @@
 """Creating and verifying backups of a Sentinel deployment."""
 
 import contextlib
+import uuid
 
 import pytest
 import redis
-from contents import write_random_keys
+import workload
 from messages import Message
 
 
 def write_keys(primary, count):
     with primary.client() as client:
-        write_random_keys(client, count)
-        assert client.wait(2, 20000) == 2
+        client.flushall()
+        # The repository cannot deduplicate new random values.
+        expected = workload.write(client, count, prefix=uuid.uuid4().hex, value_bytes=250, functions=False)
+    workload.wait_for_content(primary.deployment.instances, expected)
 
 
 def count_full_syncs(instance):

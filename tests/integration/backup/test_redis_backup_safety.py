@@ -1,10 +1,10 @@
 """The last good backup survives a data loss, and a restore finds it on any member."""
 
 import pytest
+import workload
 from local_backups import build_backup_settings, install_backups, restore_across_members
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import wait_for_keys, write_keys
 from messages import Message, raises
 from waiting import wait_for
 
@@ -28,7 +28,7 @@ def list_libraries(server):
 def test_retention_keeps_the_last_good_backup_after_flushall(network):
     deployment, jobs = create(network)
     server, job = deployment.instances[0], jobs["cache1"]
-    write_keys(server, 5000)
+    expected = workload.write(server, 5000, functions=False)
     good = job.run("take")["snapshot"]["id"]
     server.call("FLUSHALL")
     results = [job.run("take") for _ in range(4)]
@@ -37,17 +37,18 @@ def test_retention_keeps_the_last_good_backup_after_flushall(network):
     assert job.metrics()["shrunk_ratio"] == 0
 
     server.call("SET", "new", 1)
+    replacement = workload.read(server)
     for selector, check in (("latest", True), ("latest", False), ("2100-01-01 00:00", False)):
         with pytest.raises(ModuleFailed) as refusal:
             job.restore(selector, check=check)
         assert refusal.value == Message("RESTORE_BACKUP_SHRUNK", f"redis_restore_to={good}")
         assert str(refusal.value).endswith("cistern_confirm=cache")
     replaced = job.restore(cistern_confirm="cache")["rollback_backup"]
-    assert server.call("DBSIZE") == 0
+    workload.assert_content(server, workload.Content())
     job.restore(good)
-    assert server.call("DBSIZE") == 5000
+    workload.assert_content(server, expected)
     job.restore(replaced)
-    assert server.call("DBSIZE") == 1
+    workload.assert_content(server, replacement)
 
     job.back_up(confirm=["cache"])
     assert job.metrics()["shrunk_ratio"] == 1
@@ -63,18 +64,19 @@ def test_restoring_to_a_time_after_a_flushall_requires_confirmation(network):
         wait_for(lambda: server.client().time()[0] > now + 1)
         return str(now + 1)
 
-    write_keys(server, 500)
+    expected = workload.write(server, 500)
     good = job.run("take")["snapshot"]["id"]
     before = finish_second()
     server.call("FLUSHALL")
     after = finish_second()
     server.call("SET", "new", 1)
     job.run("take")
+    current = workload.read(server)
     with raises(ModuleFailed, "RESTORE_BACKUP_SHRUNK", f"redis_restore_to={good}"):
         job.restore(after)
-    assert server.call("DBSIZE") == 1
+    workload.assert_content(server, current)
     job.restore(before)
-    assert server.call("DBSIZE") == 500
+    workload.assert_content(server, expected)
 
 
 def test_restore_replaces_redis_functions_and_rollback_brings_them_back(network):
@@ -99,18 +101,18 @@ def test_restore_fetches_the_backup_from_the_replica_that_stores_it(network, mod
 
     def back_up(replica, count):
         primary.call("FLUSHALL")
-        write_keys(primary, count) if count else None
-        wait_for_keys([replica], count)
+        workload.wait_for_content(replica, workload.write(primary, count))
         return jobs[replica.name].run("take")["snapshot"]["id"]
 
     back_up(first, 500)
     first.service.stop()
     newest = back_up(second, 600)
+    expected = workload.read(primary)
     first.service.start()
     wait_for(lambda: first.is_replica_of(primary), 60)
     primary.call("FLUSHALL")
     assert restore_across_members(jobs, primary.name)["snapshot"]["id"] == newest
-    wait_for_keys(deployment.instances, 600)
+    workload.wait_for_content(deployment.instances, expected)
 
     with raises(ModuleFailed, "RESTORE_MEMBER_NOT_LISTED", second.name):
         restore_across_members({name: job for name, job in jobs.items() if name != second.name}, primary.name)
@@ -123,11 +125,10 @@ def test_restore_fetches_the_backup_from_the_replica_that_stores_it(network, mod
 def test_restored_data_survives_a_power_failure_right_after_the_restore(network, config):
     deployment, jobs = create(network, 2, redis_mode="replication", redis_config=config)
     primary, replica = deployment.instances
-    write_keys(primary, 200)
-    wait_for_keys([replica], 200)
+    expected = workload.write(primary, 200)
+    workload.wait_for_content(replica, expected)
     jobs[replica.name].run("take")
-    write_keys(primary, 5000)
-    wait_for_keys([replica], 5000)
+    workload.wait_for_content(replica, workload.write(primary, 1000, prefix="later"))
     replica.call("SAVE")
     jobs[primary.name].restore()
     for server in (replica, primary):
@@ -135,4 +136,4 @@ def test_restored_data_survives_a_power_failure_right_after_the_restore(network,
     for server in (replica, primary):
         server.service.start()
     wait_for(lambda: replica.is_replica_of(primary), 60)
-    assert [server.call("DBSIZE") for server in (primary, replica)] == [200, 200]
+    workload.assert_content([primary, replica], expected)

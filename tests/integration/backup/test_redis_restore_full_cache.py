@@ -10,7 +10,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import health
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import server
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import CompareData
-from contents import fill_cache
+from full_cache import fill_cache
 from local_backups import build_backup_settings, install_backups
 from local_deployment import Deployment
 from local_host import ModuleFailed

@@ -6,10 +6,10 @@ import types
 import background
 import pytest
 import redis
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import interruption
 from ansible_collections.cistern.core.plugins.module_utils.redis.connection import Client
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import SaveCurrentData, WaitForReplicas
-from contents import dump_keys, write_mixed_keys
 from local_backups import kill_current_process, run_until_killed
 from local_host import ModuleFailed
 from messages import Message, extract_codes, raises
@@ -22,9 +22,11 @@ FAILOVER_SUSPENDED, WRITES_BLOCKED = 1_000_000_000, 1_000_000
 
 def refill(client):
     client.flushall()
-    write_mixed_keys(client, 100)
     # More keys than one SCAN page.
-    client.mset({f"user_profile:{number}": number for number in range(100, 1100)})
+    workload.write(client, 1400)
+    workload.write(client, 10, prefix="user_online")
+    # WAIT covers only the writes of its own connection.
+    client.set("user_online:1", "here")
 
 
 @pytest.fixture(scope="module")
@@ -34,7 +36,7 @@ def backed_up(cache, jobs, find_primary):
         refill(client)
         assert client.wait(2, 20000) == 2
         assert any(jobs[each.name].run("take")["took"] for each in cache.instances if not each.is_primary())
-        return dump_keys(client)
+        return workload.read(client)
 
 
 @pytest.fixture
@@ -42,10 +44,10 @@ def data(backed_up, primary):
     """Damage the deployment's data. Return the contents as `backed_up` and `damaged`."""
     with primary.client() as client:
         refill(client)
-        client.unlink(*client.keys("user_profile:1*"))
-        client.mset({"user_profile:2": "wrong", "stray": 1})
+        client.unlink(*client.keys("user_profile:{1*.string"))
+        client.mset({"user_online:1": "wrong", "stray": 1})
         assert client.wait(2, 20000) == 2
-        return types.SimpleNamespace(backed_up=backed_up, damaged=dump_keys(client))
+        return types.SimpleNamespace(backed_up=backed_up, damaged=workload.read(client))
 
 
 @pytest.fixture
@@ -66,7 +68,7 @@ def assert_serves(cache, find_primary):
         assert read_down_after(cache) == {DOWN_AFTER_MILLISECONDS}
         find_primary()
         for instance in cache.instances:
-            assert dump_keys(instance.client()) == expected
+            workload.assert_content(instance, expected)
 
     return check
 
@@ -111,9 +113,9 @@ def test_restore_causes_no_failover_and_can_be_rolled_back(cache, jobs, job, pri
 
 def test_restore_includes_or_excludes_selected_key_families(job, data, assert_serves):
     job.restore(redis_restore_families="-user_online")
-    assert_serves({key: value for key, value in data.backed_up.items() if key[1] != "user_online:1"})
+    assert_serves(data.backed_up.without("user_online:"))
     job.restore(redis_restore_families="user_online")
-    assert_serves({key: value for key, value in data.backed_up.items() if key[1] == "user_online:1"})
+    assert_serves(data.backed_up.only("user_online:"))
 
 
 @pytest.mark.smoke
@@ -225,7 +227,7 @@ def test_killed_restore_ends_without_a_dead_machine(cache, job, primary, replica
         for code in ("RESTORE_REPLICA_SKIPPED", "RESTORE_SENTINEL_SKIPPED"):
             assert [dead.name in step for step in steps if code in step] == [True]
         assert primary.call("DEL", "missing") == 0
-        assert dump_keys(survivor.client()) == expected
+        workload.assert_content(survivor, expected)
         # Sentinel promotes the replica with the highest offset.
         assert survivor.client().info()["slave_repl_offset"] > stale_offset
     finally:

@@ -1,5 +1,6 @@
 """A cluster backup contains all shards, and a restore sends each key to the current owner of its slot."""
 
+import dataclasses
 import time
 from concurrent.futures import ThreadPoolExecutor
 from unittest import mock
@@ -7,7 +8,7 @@ from unittest import mock
 import pytest
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards.send import Sender
-from contents import fill_cache
+from full_cache import fill_cache
 from local_backups import build_backup_settings, install_backups, kill_current_process, run_until_killed
 from local_cluster import LocalCluster
 from local_host import ModuleFailed
@@ -50,7 +51,7 @@ def test_cluster_restore_covers_all_shards_and_can_be_rolled_back(cluster, jobs,
     assert cluster.acl_rules() == rules
     assert Message("RESTORE_ROLLBACK_BACKUP", f"redis_restore_to={result['rollback_backup']}") in result["steps"]
     jobs["feed1"].restore(result["rollback_backup"])
-    assert list(cluster.dump()) == ["stray"]
+    assert list(cluster.dump().items) == [(0, b"stray")]
 
 
 def test_rerun_completes_a_cluster_restore_that_was_killed(cluster, jobs, data):
@@ -104,10 +105,13 @@ def test_latest_good_backup_is_retained_after_a_shard_is_emptied(cluster, jobs):
         assert run_together(jobs, "take") == 3
         return jobs["feed1"].list()[0]["id"]
 
-    data = cluster.populate(3600)
+    cluster.populate(3600)
     for number, primary in enumerate(cluster.primaries()):
         code = f"#!lua name=lib{number}\nredis.register_function('f{number}', function() return 1 end)"
         primary.call("FUNCTION", "LOAD", code)
+    # The restore gives each shard the libraries of all shards.
+    data = cluster.dump()
+    data = dataclasses.replace(data, libraries={name: codes - {None} for name, codes in data.libraries.items()})
     good = back_up(10)
     cluster.primaries()[1].call("FLUSHALL")
     # A repeated run in the same schedule interval, then a regular one.
@@ -117,7 +121,7 @@ def test_latest_good_backup_is_retained_after_a_shard_is_emptied(cluster, jobs):
     jobs["feed1"].restore(good)
     cluster.assert_data(data)
     for node in cluster.nodes:
-        assert len(node.call("FUNCTION", "LIST")) == 3
+        assert len(node.call("FUNCTION", "LIST")) == len(data.libraries) == 4
         assert node.call("INFO", "persistence")["rdb_changes_since_last_save"] == 0
 
 

@@ -1,12 +1,12 @@
 """Membership changes preserve keys and function libraries, or are refused."""
 
 import pytest
-import redis
+import workload
+from content import MIGRATION_DELAY_MS
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_cluster_node
 from messages import Message, extract_codes, raises
-from waiting import wait_for
 
 LIBRARY = "#!lua name=shop\nredis.register_function('price', function() return %d end)"
 FAST = {"cluster-node-timeout": 1000, "cluster-require-full-coverage": "no"}
@@ -18,20 +18,6 @@ def configure(nodes, check=False, **options):
 
     cluster = {"name": "feed", "replicas": 0, "rebalance": True, "nodes": describe(nodes)}
     return nodes[0].host.run("redis_cluster", {"cluster": cluster, "password": PASSWORD, "poll": 600, **options}, check)
-
-
-def connect(node):
-    return redis.RedisCluster(node.address, node.port, password=PASSWORD, protocol=2)
-
-
-def fill(node, count, size=1):
-    with connect(node) as client:
-        for number in range(count):
-            client.set(f"key:{number}", "x" * size)
-
-
-def count_keys(nodes):
-    return sum(node.call("DBSIZE") for node in nodes)
 
 
 @pytest.mark.smoke
@@ -59,13 +45,13 @@ def test_new_shard_receives_the_redis_function_libraries(network):
 @pytest.mark.smoke
 def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
     nodes = start_cluster(network, 1)
-    fill(nodes[0], 200, 100_000)
+    expected = workload.write(nodes, 200, value_bytes=100_000)
     small = start_cluster_node(network, {"maxmemory": "8mb", "maxmemory-policy": "allkeys-lru"})
     nodes.append(small)
     for check in (True, False):
         with raises(ModuleFailed, "CLUSTER_INSUFFICIENT_MEMORY", f"cistern_confirm={small.name}"):
             configure(nodes, check)
-    assert nodes[0].call("DBSIZE") == 200
+    workload.assert_content(nodes[0], expected)
     result = configure(nodes, confirm=small.name)
     assert "CLUSTER_KEYS_EVICTED" in extract_codes(result["notes"])
 
@@ -73,11 +59,11 @@ def test_resharding_refuses_to_exceed_maxmemory_of_the_target_node(network):
 @pytest.mark.smoke
 def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
     nodes = start_cluster(network, 3, directives=FAST)
-    fill(nodes[0], 90)
+    workload.write(nodes, 90, functions=False)
     nodes[0].call("FUNCTION", "LOAD", LIBRARY % 1)
-    _intact, emptied, with_snapshot = nodes
+    intact, emptied, with_snapshot = nodes
     with_snapshot.call("SAVE")
-    surviving = count_keys(nodes) - emptied.call("DBSIZE")
+    surviving = workload.read(with_snapshot) | workload.read(intact)
     for node in (emptied, with_snapshot):
         node.service.kill()
         (node.data_directory / "nodes.conf").unlink()
@@ -85,8 +71,7 @@ def test_slots_of_a_lost_shard_are_reassigned_only_after_confirmation(network):
     with raises(ModuleFailed, "CLUSTER_SHARD_LOST", "cistern_confirm=feed"):
         configure(nodes)
     assert "CLUSTER_SHARD_LOST" in extract_codes(configure(nodes, confirm="feed")["notes"])
-    with connect(nodes[0]) as client:
-        assert sum(client.exists(f"key:{number}") for number in range(90)) == surviving
+    workload.assert_content(nodes, surviving, tolerance_ms=MIGRATION_DELAY_MS)
     assert emptied.call("FCALL", "price", 0) == 1
     assert not configure(nodes)["changed"]
 
@@ -96,23 +81,24 @@ def test_detached_replica_does_not_load_its_former_keys_after_a_crash(network, a
     variables = {"redis_mode": "cluster", "redis_config": {"appendonly": appendonly}}
     deployment = Deployment(network, 6, name="feed", **variables).converge()
     nodes = deployment.instances
-    fill(nodes[0], 90)
-    wait_for(lambda: count_keys(nodes) == 180, 60)
+    workload.wait_for_content(nodes, workload.write(nodes, 90))
     replica = next(node for node in nodes if node.client().info("replication")["role"] == "slave")
     replica.call("SAVE")
     deployment.variables["redis_cluster_replicas"] = 0
     deployment.configure_cluster(poll=600)
-    own = {*replica.call("KEYS", "*")}
+    own = workload.read(replica)
     replica.service.kill()
     replica.service.start()
-    loaded = {*replica.call("KEYS", "*")}
-    assert loaded == own if appendonly else loaded <= own
+    loaded = workload.read(replica)
+    assert loaded.items.keys() <= own.items.keys()
+    if appendonly:
+        workload.assert_same(loaded, own)
 
 
 def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(network):
     deployment = Deployment(network, 3, name="feed", redis_mode="cluster", redis_cluster_replicas=0).converge()
     nodes = deployment.instances
-    fill(nodes[0], 30)
+    expected = workload.write(nodes)
     for node in nodes:
         node.address = network.add_host().address
     assert Message("CLUSTER_BUS_NOT_LISTENING", nodes[0].address) in nodes[0].observe().errors
@@ -121,7 +107,7 @@ def test_cluster_nodes_must_restart_to_move_the_cluster_bus_to_a_new_ip_address(
     deployment.converge()
     for node in nodes:
         assert {shard[2][0] for shard in node.call("CLUSTER", "SLOTS")} == {each.address for each in nodes}
-    assert count_keys(nodes) == 30
+    workload.assert_content(nodes, expected)
 
 
 def test_refuses_to_change_the_cluster_config_file_of_an_existing_node(network):

@@ -60,7 +60,7 @@ def test_next_run_finishes_a_resharding_whose_process_was_killed(cluster):
         cluster.remove(added)
         load.wait_steady()
     assert load.verify() == []
-    assert data.keys() <= cluster.dump().keys()
+    cluster.assert_data(data, ignore=["load:"])
 
 
 def test_rebalancing_by_key_count_preserves_data(cluster):

@@ -4,10 +4,10 @@ import os
 import shlex
 
 import pytest
+import workload
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment, run_suggested_command
 from local_host import ModuleFailed
-from local_keys import wait_for_keys
 from waiting import wait_for
 
 AOF = {"appendonly": True}
@@ -15,17 +15,14 @@ BUSY = ("aof_rewrite_in_progress", "aof_rewrite_scheduled", "master_sync_in_prog
 
 
 def create(network, size=1, config=None):
-    """Return a deployment with 500 keys, followed by its instances. Each key is a separate command in the AOF."""
+    """Return a deployment with the workload, followed by its instances. Its attribute `content` has the data."""
     mode = "replication" if size > 1 else "standalone"
     variables = {"redis_config": config or {}, "redis_start_guard_timeout": 0}
     deployment = Deployment(network, size, redis_mode=mode, **variables).converge()
     for server in deployment.instances:
         wait_for(lambda server=server: not any(map(server.call("INFO").get, BUSY)), 60)
-    with deployment.instances[0].client().pipeline(transaction=False) as pipeline:
-        for number in range(500):
-            pipeline.set(f"key:{number}", number)
-        pipeline.execute()
-    wait_for_keys(deployment.instances, 500)
+    deployment.content = workload.write(deployment.instances[0])
+    workload.wait_for_content(deployment.instances, deployment.content)
     return deployment, *deployment.instances
 
 
@@ -59,11 +56,13 @@ def test_maxmemory_suggested_by_the_doctor_exceeds_the_memory_in_use(network, li
 
     run_suggested_command(diagnose_deployment(deployment).get_fix(finding, server.name), server)
 
-    assert server.call("SET", "new", 1) and server.call("DBSIZE") == 502
+    assert server.call("SET", "new", 1) and server.call("STRLEN", "large") > 260 << 20
     assert not [each for each in diagnose_deployment(deployment).document["findings"] if "MEMORY" in each["id"]]
     # The guard accepts the same value in the inventory.
     deployment.variables["redis_config"] |= server.call("CONFIG GET", "maxmemory*")
     deployment.validate()
+    server.call("DEL", "new", "large")
+    workload.assert_content(server, deployment.content)
 
 
 def test_corrupt_aof_is_truncated_only_after_confirmation(network):
@@ -81,7 +80,7 @@ def test_corrupt_aof_is_truncated_only_after_confirmation(network):
 
     deployment.variables["cistern_confirm"] = server.name
     deployment.converge()
-    assert 0 < server.call("DBSIZE") < 500 and original in read_kept_files(server)
+    assert 0 < len(workload.read(server)) < len(deployment.content) and original in read_kept_files(server)
     server.service.stop()
     assert diagnose_deployment(deployment).critical == {
         ("REDIS_STOPPED", server.name),
@@ -115,7 +114,7 @@ def test_server_with_corrupt_data_files_recovers_all_keys_from_its_peer(network,
     deployment.converge()
 
     wait_for(lambda: replica.is_replica_of(primary), 60)
-    wait_for_keys(deployment.instances, 500)
+    workload.wait_for_content(deployment.instances, deployment.content)
     assert original in read_kept_files(server)
 
 
@@ -135,6 +134,6 @@ def test_primary_without_data_files_starts_once_its_replica_is_running(network):
     run_suggested_command(command, replica)
     primary.service.start()  # systemd retries automatically.
 
-    wait_for_keys(deployment.instances, 500)
+    workload.wait_for_content(deployment.instances, deployment.content)
     primary.service.stop()
     assert ("REDIS_STOPPED", primary.name) in diagnose_deployment(deployment).critical

@@ -9,6 +9,7 @@ import conda
 import pytest
 import redis
 import tally_module
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis import job_instance
 from ansible_collections.cistern.core.plugins.module_utils.redis.info import Info
@@ -33,7 +34,7 @@ REPLICATE = ("+ping", "+info", "+psync", "+replconf")
 @pytest.fixture
 def source(network):
     server = start_server(network)
-    server.client().mset({f"key:{number}": number for number in range(200)})
+    workload.write(server)
     return server
 
 
@@ -62,7 +63,7 @@ def test_follows_across_restarts_and_never_again_after_the_promotion(network, so
     first = deployment.instances[0]
     assert "ancient" not in json.dumps(deployment.configure(check=True))
     deployment.converge()
-    assert deployment.instances[-1].call("DBSIZE") == 200
+    workload.assert_content(deployment.instances, workload.read(source))
     first.call("CONFIG", "REWRITE")
     restart(first)
     wait_for(lambda: first.is_replica_of(source), 60)
@@ -194,7 +195,7 @@ def test_local_data_needs_a_confirmation_and_is_kept(network, source, is_stopped
         deployment.validate()
     deployment.variables["cistern_confirm"] = "cache"
     deployment.converge()
-    assert first.call("DBSIZE") == 200
+    workload.assert_content(first, workload.read(source))
     assert list(first.data_directory.glob("cistern-kept-confirmed-*"))
 
 
@@ -265,17 +266,18 @@ def test_keeps_a_working_login_and_refuses_to_detach_without_a_promotion(network
 def test_dead_source_is_a_warning_and_its_promotion_needs_a_confirmation(network, source):
     deployment = follow(network, source, size=2).converge()
     first, second = deployment.instances
+    expected = workload.read(source)
     source.service.kill()
     deployment.variables["redis_config"] = {"hz": 20}
     deployment.converge()
     assert "REDIS_SOURCE_LINK_DOWN" in [each.code for each in first.observe().health.instance]
     assert "REDIS_SOURCE_LINK_DOWN" in diagnose_deployment(deployment).output
-    with raises(ModuleFailed, "PROMOTION_SOURCE_UNREACHABLE", 200):
+    with raises(ModuleFailed, "PROMOTION_SOURCE_UNREACHABLE", len(expected)):
         promote(deployment)
     promote(deployment, confirm=["cache"])
     assert_settled(deployment.converge())
     assert first.is_primary()
-    assert second.call("DBSIZE") == 200
+    workload.assert_content(deployment.instances, expected)
 
 
 def test_stale_follower_is_not_promoted_over_its_replica(network, source):

@@ -3,6 +3,7 @@
 from unittest import mock
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis import describe_promotion
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.check import Check
@@ -11,16 +12,14 @@ from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_redis import start_server
 from messages import raises
-from waiting import wait_for
 
-KEYS = 200
 SIZES = {"standalone": 1, "replication": 2, "sentinel": 3}
 
 
 @pytest.fixture
 def source(network):
     server = start_server(network)
-    server.client().mset({f"key:{number}": number for number in range(KEYS)})
+    workload.write(server)
     return server
 
 
@@ -46,10 +45,6 @@ def lose_source(deployment, source):
         each.call("CLIENT", "KILL", "TYPE", "master")
 
 
-def count_keys(deployment):
-    return {each.call("DBSIZE") for each in deployment.instances}
-
-
 def write_megabytes(server, count):
     for number in range(count * 16):
         server.call("SET", f"large:{number}", "x" * 65000)
@@ -67,7 +62,7 @@ def test_backlog_must_fit_before_following_unless_both_sides_are_caches(network,
 def test_promotion_evicts_nothing_with_the_advised_maxmemory(network, source):
     deployment = follow(network, source, "replication", redis_config={"maxmemory": "40mb"}).converge()
     write_megabytes(source, 32)
-    wait_for(lambda: count_keys(deployment) == {source.call("DBSIZE")}, 30)
+    workload.wait_for_content(deployment.instances, workload.read(source))
     with raises(ModuleFailed, "REDIS_SOURCE_TOO_LARGE") as caught:
         promote(deployment)
     [advised] = [word for word in str(caught.value).split() if word.endswith("mb")]
@@ -100,12 +95,12 @@ def test_reports_weaker_settings_before_following(network, theirs, ours, weaker)
 def test_is_reconfigured_and_backed_up_while_the_source_is_down(network, source, mode, config):
     deployment = follow(network, source, mode, redis_config=config, redis_backup=build_backup_settings(network))
     jobs = install_backups(deployment.converge())
-    source.call("SET", "late", 1)
-    wait_for(lambda: count_keys(deployment) == {KEYS + 1}, 30)
+    expected = workload.write(source, 40, prefix="late")
+    workload.wait_for_content(deployment.instances, expected)
     lose_source(deployment, source)
 
     taken = [job.run("take") for job in jobs.values()]
-    assert [each["snapshot"]["keys"] for each in taken if each["took"]] == [KEYS + 1]
+    assert [each["snapshot"]["keys"] for each in taken if each["took"]] == [len(expected)]
     assert jobs["cache1"].run("verify")["took"]
 
     deployment.variables["redis_config"] = {**config, "hz": 20, "databases": 20}
@@ -115,22 +110,23 @@ def test_is_reconfigured_and_backed_up_while_the_source_is_down(network, source,
         each.configure("verify")
         assert (each.get_config("hz"), each.get_config("databases")) == ("20", "20")
         assert not each.observe().differs
-    assert count_keys(deployment) == {KEYS + 1}
+    workload.assert_content(deployment.instances, expected)
     assert not any(each.is_critical for each in deployment.health().findings)
 
     promote(deployment, jobs, confirm=["cache"])
-    assert count_keys(deployment.converge()) == {KEYS + 1}
+    workload.assert_content(deployment.converge().instances, expected)
 
 
 def test_emptied_site_needs_a_confirmation_and_names_the_backup_with_the_data(network, source):
     deployment = follow(network, source, "replication", redis_backup=build_backup_settings(network))
     jobs = install_backups(deployment.converge())
+    expected = workload.read(source)
     full = jobs["cache2"].run("take")["snapshot"]["id"]
     promote(deployment, jobs, check=True)
     source.service.kill()
     source.service.start()
     source.call("SET", "after the restart", 1)
-    wait_for(lambda: count_keys(deployment) == {1}, 60)
+    workload.wait_for_content(deployment.instances, workload.read(source))
     with raises(ModuleFailed, "PROMOTION_DATA_MISSING", full):
         promote(deployment, jobs, check=True)
     assert jobs["cache2"].run("take")["snapshot"]["keys"] == 1
@@ -140,4 +136,4 @@ def test_emptied_site_needs_a_confirmation_and_names_the_backup_with_the_data(ne
     promote(deployment, jobs, confirm=["cache"])
     deployment.converge()
     restore_across_members(jobs, "cache1", full)
-    assert count_keys(deployment) == {KEYS}
+    workload.assert_content(deployment.instances, expected)

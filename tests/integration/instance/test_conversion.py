@@ -3,9 +3,9 @@
 from types import SimpleNamespace
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import write_protection
 from local_deployment import Deployment, ManagedSentinel
-from local_keys import write_keys
 from messages import Message
 from waiting import wait_for
 from writer import Writer
@@ -17,7 +17,7 @@ def add_replica(network, mode):
     """Return a running standalone deployment whose inventory now has a replica, which writes require."""
     deployment = Deployment(network).converge()
     [primary] = deployment.instances
-    write_keys(primary, 20)
+    workload.write(primary, 20)
     deployment.variables |= {"redis_mode": mode, "redis_initial_primary": primary.name}
     if mode == "sentinel":
         deployment.sentinels.append(ManagedSentinel(deployment, primary.host, {}))
@@ -88,8 +88,7 @@ def test_stopped_standalone_server_becomes_the_primary_only_if_it_has_the_data(n
     # Like a server on loopback, the initial primary is unreachable for its peer until it is reconfigured.
     initial.variables["redis_bind"] = [f"{network.prefix}.99"]
     deployment.configure()
-    if has_keys:
-        write_keys(stopped, 1)
+    expected = workload.write(stopped, 1) if has_keys else workload.Content()
     stopped.service.stop()
     initial.variables["redis_bind"].append(initial.address)
     deployment.variables |= {"redis_mode": "replication", "redis_initial_primary": initial.name}
@@ -99,5 +98,5 @@ def test_stopped_standalone_server_becomes_the_primary_only_if_it_has_the_data(n
     deployment.configure("join")
     assert initial.is_replica_of(stopped) if has_keys else stopped.is_replica_of(initial)
     for instance in deployment.instances:
-        assert instance.call("DBSIZE") == int(has_keys)
+        workload.assert_content(instance, expected)
         assert not instance.observe().differs

@@ -3,6 +3,7 @@
 from unittest import mock
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster.failover import fail_over_to_best_replica
@@ -12,18 +13,15 @@ from local_redis import PASSWORD, start_cluster, start_replica, start_server
 from messages import raises
 from waiting import wait_for
 
-KEYS = 200
-
 
 def start_pair_with_emptied_replica(network, mode):
-    """Return a primary that has KEYS keys, its empty replica, and their deployment."""
+    """Return a primary that has the workload, its empty replica, and their deployment."""
     if mode == "cluster":
         primary, replica = start_cluster(network, shards=1, replicas=1)
     else:
         primary = start_server(network)
         replica = start_replica(network, primary)
-    primary.call("MSET", *[word for number in range(KEYS) for word in (f"{{a}}{number}", 1)])
-    wait_for(lambda: replica.call("DBSIZE") == KEYS, 60)
+    workload.wait_for_content(replica, workload.write(primary))
     replica.call("CONFIG", "SET", "replica-read-only", "no")
     replica.call("FLUSHALL")
     nodes = [node.member for node in (primary, replica)]
@@ -41,6 +39,7 @@ def switch_over(replica, deployment, check=False):
 @pytest.mark.smoke
 def test_switchover_is_refused_until_the_replica_has_copied_the_data_again(network, mode):
     primary, replica, deployment = start_pair_with_emptied_replica(network, mode)
+    expected = workload.read(primary)
     for check in (True, False):
         with raises(ModuleFailed, "REDIS_REPLICA_LACKS_KEYS", replica.name):
             switch_over(replica, deployment, check)
@@ -49,10 +48,11 @@ def test_switchover_is_refused_until_the_replica_has_copied_the_data_again(netwo
     replica.service.stop()
     (replica.data_directory / "dump.rdb").unlink(missing_ok=True)
     replica.service.start()
-    wait_for(lambda: replica.call("DBSIZE") == KEYS and replica.is_replica_of(primary), 60)
+    wait_for(lambda: replica.is_replica_of(primary), 60)
     wait_for(lambda: mode != "cluster" or "cluster_state:ok" in str(replica.call("CLUSTER", "INFO")), 60)
     switch_over(replica, deployment)
-    assert replica.is_primary() and replica.call("DBSIZE") == KEYS
+    assert replica.is_primary()
+    workload.assert_content(replica, expected)
 
 
 def test_rolling_restart_of_a_cluster_does_not_promote_the_replica(network):
@@ -65,6 +65,7 @@ def test_rolling_restart_of_a_cluster_does_not_promote_the_replica(network):
 @pytest.mark.parametrize("is_stopped", [False, True])
 def test_removal_keeps_the_full_copy_after_the_empty_replica_was_promoted(network, is_stopped):
     full, empty, deployment = start_pair_with_emptied_replica(network, "replication")
+    expected = workload.read(full)
     full.call("FAILOVER")
     wait_for(lambda: empty.is_primary() and full.is_replica_of(empty), 60)
     full.call("SAVE")
@@ -74,4 +75,6 @@ def test_removal_keeps_the_full_copy_after_the_empty_replica_was_promoted(networ
     remaining = {**deployment, "nodes": [empty.member], "initial": empty.endpoint, "me": full.endpoint}
     with raises(ModuleFailed, "REDIS_REMOVAL_LAST_COPY"):
         full.host.run("redis_remove", {**arguments, "deployment": remaining, "password": PASSWORD})
-    assert (full.data_directory / "dump.rdb").exists() and (is_stopped or full.call("DBSIZE") == KEYS)
+    assert (full.data_directory / "dump.rdb").exists()
+    if not is_stopped:
+        workload.assert_content(full, expected)

@@ -1,9 +1,9 @@
 """Precedence between the baseline, included files and the inventory."""
 
 import pytest
+import workload
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import write_keys
 from local_services import NEWEST
 from messages import Message, raises
 
@@ -68,7 +68,7 @@ def test_save_directives_from_an_included_file_are_reapplied_after_config_rewrit
 
 @pytest.mark.smoke
 def test_risky_settings_in_an_included_conf_file_are_refused(instance, included, reconfigure):
-    write_keys(instance)
+    workload.write(instance, 1000, value_bytes=1000)
     before = instance.config_file.read_text()
     for line, code in ("maxmemory 512kb", "REDIS_SETTING_EVICTS_KEYS"), ('save ""', "REDIS_SETTING_REDUCES_DURABILITY"):
         included.write_text(f"{line}\n")

@@ -3,9 +3,9 @@
 import itertools
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply
 from local_host import ModuleFailed
-from local_keys import KEYS, write_keys
 from messages import Message, raises
 from waiting import wait_for
 
@@ -14,31 +14,33 @@ from waiting import wait_for
 def test_switching_aof_on_and_off_keeps_all_keys(instance, reconfigure, save):
     reconfigure({"save": save})
     instance.variables["cistern_confirm"] = "cache"
-    write_keys(instance)
+    expected = workload.write(instance)
     for appendonly in ("yes", "no"):
         pid = instance.service.pid
         assert Message("REDIS_SWITCH_AOF", appendonly) in reconfigure({"save": save, "appendonly": appendonly})
-        assert instance.service.pid == pid and instance.call("DBSIZE") == KEYS
+        assert instance.service.pid == pid
+        workload.assert_content(instance, expected)
         instance.service.restart()
         # Without any persistence, no leftover file may be loaded.
-        assert instance.call("DBSIZE") == (KEYS if save or appendonly == "yes" else 0)
+        workload.assert_content(instance, expected if save or appendonly == "yes" else workload.Content())
 
 
 def test_enabling_aof_on_a_stopped_server_keeps_all_keys(instance, reconfigure):
-    write_keys(instance)
+    expected = workload.write(instance)
     instance.service.stop()
     reconfigure({"appendonly": True})
     assert instance.get_config("appendonly") == "yes"
     instance.service.restart()
-    assert instance.call("DBSIZE") == KEYS
+    workload.assert_content(instance, expected)
 
 
 def test_restart_without_persistence_keeps_the_keys_and_leaves_no_snapshot(instance, reconfigure):
     reconfigure({"save": ""})
     assert instance.get_config("save") == ""
-    write_keys(instance)
+    expected = workload.write(instance)
     reconfigure({"save": "", "databases": 20})
-    assert instance.call("DBSIZE") == KEYS and instance.get_config("databases") == "20"
+    workload.assert_content(instance, expected)
+    assert instance.get_config("databases") == "20"
     assert not (instance.data_directory / "dump.rdb").exists()
 
 
@@ -47,7 +49,7 @@ def test_data_directory_can_be_changed_only_while_redis_has_no_keys(instance, re
     target, link = instance.host.make_directory("/srv"), instance.host.path("/link")
     link.symlink_to(target)
     instance.variables["redis_data_dir"] = f"{link}/data/"
-    write_keys(instance, 1)
+    workload.write(instance, 1, functions=False)
     with raises(ModuleFailed, "REDIS_DATA_PATH_CHANGED", "redis_data_dir", target / "data"):
         reconfigure({})
     instance.call("FLUSHALL")
@@ -57,16 +59,17 @@ def test_data_directory_can_be_changed_only_while_redis_has_no_keys(instance, re
 
 @pytest.mark.smoke
 def test_running_redis_is_not_switched_to_a_data_directory_that_already_contains_data(instance, reconfigure):
-    write_keys(instance)
+    expected = workload.write(instance)
     instance.call("SAVE")
     (instance.data_directory / "dump.rdb").rename(instance.host.make_directory("/srv/data") / "dump.rdb")
     instance.call("FLUSHALL")
+    instance.call("FUNCTION", "FLUSH")
     instance.variables["redis_data_dir"] = "/srv/data"
     with raises(ModuleFailed, "REDIS_DATA_PATH_IN_USE", instance.unit):
         reconfigure({"appendonly": True})
     instance.service.stop()
     reconfigure({"appendonly": True})
-    assert instance.call("DBSIZE") == KEYS
+    workload.assert_content(instance, expected)
 
 
 class Interrupted(BaseException):
@@ -83,12 +86,12 @@ def test_rerun_completes_a_config_change_interrupted_at_any_step(instance, recon
         if next(counter) == completed_steps:
             raise Interrupted
 
-    write_keys(instance)
+    expected = workload.write(instance)
     monkeypatch.setattr(apply, "apply_steps", apply_and_interrupt)
     with pytest.raises(Interrupted):
         reconfigure(change)
     reconfigure(change)
-    assert instance.call("DBSIZE") == KEYS
+    workload.assert_content(instance, expected)
     assert (instance.get_config("databases"), instance.get_config("appendonly")) == ("24", "yes")
     assert reconfigure(change, check=True) == []
 

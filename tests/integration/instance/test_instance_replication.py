@@ -1,8 +1,8 @@
 """Replication without Sentinel: the servers determine the primary, and no role change discards keys."""
 
 import pytest
+import workload
 from local_host import ModuleFailed
-from local_keys import KEYS, wait_for_keys, write_keys
 from messages import Message, raises
 from waiting import wait_for
 
@@ -17,27 +17,27 @@ def wait_for_primary(deployment, primary):
 
 
 def promote_manually(deployment):
-    """Make the second instance the primary without changing the inventory, and return it."""
+    """Make the second instance the primary without changing the inventory. Return it and the content."""
     primary = deployment.instances[1]
-    write_keys(deployment.instances[0])
-    wait_for_keys(deployment.instances)
+    expected = workload.write(deployment.instances[0])
+    workload.wait_for_content(deployment.instances, expected)
     primary.call("REPLICAOF", "NO", "ONE")
     for instance in deployment.instances:
         if instance is not primary:
             instance.call("REPLICAOF", primary.address, primary.port)
         instance.call("CONFIG REWRITE")
     wait_for_primary(deployment, primary)
-    return primary
+    return primary, expected
 
 
 def test_provisioning_keeps_a_manually_promoted_replica_as_the_primary(deployment):
-    primary = promote_manually(deployment)
-    primary.call("SET", "written", "after")
+    primary, _before = promote_manually(deployment)
+    expected = workload.write(primary, prefix="afterwards")
     assert not has_drift(deployment)
     deployment.variables["redis_initial_primary"] = deployment.instances[0].name
     assert not any(result["changed"] for result in deployment.configure())
     wait_for_primary(deployment, primary)
-    wait_for_keys(deployment.instances, KEYS + 1)
+    workload.wait_for_content(deployment.instances, expected)
 
 
 def test_provisioning_reattaches_a_replica_detached_with_replicaof_no_one(deployment):
@@ -75,32 +75,33 @@ def test_instance_with_keys_is_not_made_a_replica_of_an_unreachable_primary(depl
 
 def test_reinstalled_primary_gets_the_data_of_its_replicas(deployment):
     primary, *replicas = deployment.instances
-    write_keys(primary)
-    wait_for_keys(replicas)
+    expected = workload.write(primary)
+    workload.wait_for_content(replicas, expected)
     primary.service.kill()
     for path in [primary.config_file, *primary.data_directory.iterdir()]:
         path.unlink()
-    assert Message("REDIS_PRIMARY_STALE", KEYS) in primary.configure(check=True)["notes"]
+    assert Message("REDIS_PRIMARY_STALE", len(expected)) in primary.configure(check=True)["notes"]
     deployment.converge()
     wait_for_primary(deployment, primary)
-    wait_for_keys(deployment.instances)
+    workload.wait_for_content(deployment.instances, expected)
 
 
 def test_primary_and_replicas_keep_their_roles_after_all_servers_are_stopped_and_started(deployment):
-    primary = promote_manually(deployment)
+    primary, expected = promote_manually(deployment)
     for instance in deployment.instances:
         instance.service.stop()
     deployment.converge()
     wait_for_primary(deployment, primary)
-    wait_for_keys(deployment.instances)
+    workload.wait_for_content(deployment.instances, expected)
     assert not has_drift(deployment)
 
 
 def test_new_host_replicates_from_the_current_primary(deployment):
-    primary = promote_manually(deployment)
+    primary, expected = promote_manually(deployment)
     added = deployment.add_instance()
     deployment.converge()
-    assert added.is_replica_of(primary) and added.call("DBSIZE") == KEYS
+    assert added.is_replica_of(primary)
+    workload.assert_content(added, expected)
     assert not has_drift(deployment)
 
 

@@ -3,10 +3,10 @@
 import hashlib
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import KEYS, write_keys
 from messages import Message, raises
 
 # This names a directory. Neither the temporary server nor the check before a restart opens the socket.
@@ -19,7 +19,7 @@ def read_drop_ins(instance):
 
 @pytest.mark.smoke
 def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypatch):
-    write_keys(instance)
+    workload.write(instance)
     monkeypatch.setattr(fs, "read_free_bytes", lambda _path: 4096)
     assert instance.observe().errors == []
     instance.variables["redis_config"] = {"databases": 20}
@@ -28,7 +28,7 @@ def test_restart_is_refused_in_advance_when_the_disk_is_full(instance, monkeypat
 
 @pytest.mark.smoke
 def test_redis_is_not_restarted_while_it_cannot_save_an_rdb_snapshot(instance, reconfigure):
-    write_keys(instance)
+    expected = workload.write(instance)
     pid, snapshot = instance.service.pid, instance.data_directory / "dump.rdb"
     snapshot.mkdir()
     with raises(ModuleFailed, "REDIS_RESTART_UNSAFE", "Is a directory") as failure:
@@ -37,7 +37,8 @@ def test_redis_is_not_restarted_while_it_cannot_save_an_rdb_snapshot(instance, r
     assert instance.service.pid == pid
     snapshot.rmdir()
     reconfigure({"databases": 20})
-    assert instance.service.pid != pid and instance.call("DBSIZE") == KEYS
+    assert instance.service.pid != pid
+    workload.assert_content(instance, expected)
 
 
 @pytest.mark.parametrize(
@@ -45,12 +46,12 @@ def test_redis_is_not_restarted_while_it_cannot_save_an_rdb_snapshot(instance, r
 )
 def test_aof_still_loads_after_a_command_is_renamed_or_the_database_count_is_lowered(instance, reconfigure, change):
     reconfigure({"appendonly": True})
-    write_keys(instance)
+    expected = workload.write(instance, databases=False)
     instance.client(db=9).pipeline(transaction=False).set("key", 1).flushdb().execute()
     instance.variables["redis_config"] |= change
     instance.configure()
     instance.service.restart()
-    assert instance.call("DBSIZE") == KEYS
+    workload.assert_content(instance, expected)
 
 
 @pytest.mark.smoke
@@ -65,11 +66,12 @@ def test_config_rollback_after_a_failed_restart_preserves_keys_acl_users_and_run
     instance.configure()
     assert read_drop_ins(instance) != drop_ins
     assert not (instance.data_directory / "dump.rdb").exists()
-    write_keys(instance)
+    expected = workload.write(instance)
 
     with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK", "Unix socket"):
         reconfigure({**change, "hz": 20})
-    assert instance.call("DBSIZE") == KEYS and instance.get_config("hz") == "20"
+    workload.assert_content(instance, expected)
+    assert instance.get_config("hz") == "20"
     assert instance.client(username="cart", password="password of the cart").ping()
     assert "keys" not in instance.client().command_list()
     assert read_drop_ins(instance) == drop_ins and not (instance.data_directory / "dump.rdb").exists()
@@ -79,12 +81,13 @@ def test_failed_start_of_a_stopped_server_rolls_back_its_acl_file(instance, reco
     acl_file = instance.host.path("/etc/redis/users.acl")
     acl_file.write_text(f"user default on #{hashlib.sha256(instance.password.encode()).hexdigest()} ~* &* +@all\n")
     reconfigure({"aclfile": str(acl_file)})
-    write_keys(instance)
+    expected = workload.write(instance)
     instance.service.stop()
     instance.variables["redis_users"] = [{"name": "cart", "rules": "+ping", "password": "password of the cart"}]
     with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK", "Unix socket"):
         reconfigure({"aclfile": str(acl_file), **UNSTARTABLE})
-    assert instance.call("DBSIZE") == KEYS and "cart" not in acl_file.read_text()
+    workload.assert_content(instance, expected)
+    assert "cart" not in acl_file.read_text()
     instance.variables["redis_users"] = []
     assert reconfigure({"aclfile": str(acl_file)}) == []
 

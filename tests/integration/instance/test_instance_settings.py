@@ -4,9 +4,9 @@ from types import SimpleNamespace
 
 import pytest
 import redis
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host.files import HEADER_MARKER
 from local_host import ModuleFailed
-from local_keys import KEYS, write_keys
 from local_redis import PASSWORD, PORT
 from messages import Message, raises
 from waiting import wait_for
@@ -27,12 +27,13 @@ def test_live_config_change_causes_no_failed_requests(instance, reconfigure):
 
 
 def test_restarts_only_for_immutable_directives(instance, reconfigure):
-    write_keys(instance)
+    expected = workload.write(instance)
     pid, change = instance.service.pid, {"databases": 32, "hz": 20}
     planned = reconfigure(change, check=True)
     assert planned[-1] == Message("UNIT_RESTART", instance.unit, ["databases", 16, 32]) and "hz" not in planned[-1]
     assert reconfigure(change) == planned
-    assert instance.service.pid != pid and instance.call("DBSIZE") == KEYS
+    assert instance.service.pid != pid
+    workload.assert_content(instance, expected)
     assert (instance.get_config("databases"), instance.get_config("hz")) == ("32", "20")
     assert reconfigure(change) == []
 
@@ -46,7 +47,7 @@ def test_every_run_reports_a_pending_restart_until_redis_is_restarted(instance):
 
 
 def test_changes_address_and_port_without_restart(instance, network, reconfigure):
-    write_keys(instance)
+    expected = workload.write(instance)
     pid, addresses = instance.service.pid, [network.add_host().address, instance.address]
     instance.variables.update(redis_bind=addresses, redis_port=PORT + 1)
     assert reconfigure({})[0] == Message("REDIS_SET_CONFIG", "bind", ["port", PORT, PORT + 1])
@@ -57,7 +58,8 @@ def test_changes_address_and_port_without_restart(instance, network, reconfigure
 
     instance.variables.clear()
     reconfigure({})
-    assert instance.call("DBSIZE") == KEYS and instance.service.pid == pid
+    workload.assert_content(instance, expected)
+    assert instance.service.pid == pid
 
 
 def test_removed_directive_returns_to_the_server_default(instance, reconfigure):

@@ -2,6 +2,7 @@
 
 import conda
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
 from ansible_collections.cistern.core.plugins.module_utils.redis import temporary_server
 from ansible_collections.cistern.core.plugins.plugin_utils.redis import upgrade
@@ -108,14 +109,11 @@ def test_upgrade_keeps_the_keys(network, install, size, variables):
     deployment = Deployment(network, size, **variables).converge()
     first = deployment.instances[0]
     previous = read_version(first)
-    if variables.get("redis_mode") == "cluster":
-        address = min(first.call("CLUSTER", "SLOTS"))[2][0]
-        [first] = [each for each in deployment.instances if each.address == address]
-    # This hash tag maps to slot 0.
-    first.call("SET", "{06S}key", 1)
+    expected = workload.write([each for each in deployment.instances if each.is_primary()])
     install(deployment)
     restart_replicas_first(deployment)
-    assert previous not in map(read_version, deployment.instances) and first.call("DBSIZE") == 1
+    assert previous not in map(read_version, deployment.instances)
+    workload.wait_for_content(deployment.instances, expected)
     assert not any(result["changed"] or result["pending"] for result in deployment.configure())
 
 

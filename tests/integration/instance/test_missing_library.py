@@ -6,10 +6,10 @@ from unittest import mock
 
 import local_start_guard
 import pytest
+import workload
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment
 from local_host import ModuleFailed
-from local_keys import wait_for_keys, write_keys
 from messages import Message, raises
 
 CODE = "HOST_PYTHON_LIBRARY_MISSING"
@@ -82,11 +82,11 @@ def test_check_mode_without_redis_py_reports_that_cluster_nodes_were_not_inspect
 
 def test_crashed_primary_does_not_start_while_the_redis_py_library_is_missing(deployment):
     primary = deployment.instances[0]
-    write_keys(primary)
-    wait_for_keys(deployment.instances)
+    expected = workload.write(primary)
+    workload.wait_for_content(deployment.instances, expected)
     primary.service.kill()
     no_library = mock.patch.object(local_start_guard, "LIBRARY_DIRECTORY", "/missing")
     with no_library, raises(RuntimeError, "REDIS_START_BLOCKED", "python3-redis"):
         local_start_guard.run_start_guard(primary, "ExecStartPre", {})
     primary.service.start()
-    wait_for_keys(deployment.instances)
+    workload.wait_for_content(deployment.instances, expected)

@@ -1,9 +1,9 @@
 """Changing or deleting a variable that identifies a running instance."""
 
 import pytest
+import workload
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import write_keys
 from local_sentinel import SentinelDeployment
 from messages import Message
 
@@ -24,7 +24,7 @@ def list_errors(deployment, **variables):
 @pytest.fixture(scope="module")
 def cache(module_network):
     deployment = SentinelDeployment(module_network).converge()
-    write_keys(deployment.primary, 5)
+    workload.write(deployment.primary, 5)
     return deployment
 
 

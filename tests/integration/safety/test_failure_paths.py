@@ -8,13 +8,13 @@ from unittest import mock
 
 import pytest
 import redis
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.redis import connection
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.steps import Members, reset_monitor
 from ansible_collections.cistern.core.plugins.module_utils.redis.switchover.observe import Servers
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import KEYS, wait_for_keys, write_keys
 from local_redis import start_replica, start_sentinels, start_server
 from messages import Message, extract_codes, raises
 from waiting import wait_for
@@ -24,7 +24,7 @@ def test_server_that_starts_with_neither_configuration_keeps_its_keys(network):
     # Without persistence, the only copy of the keys is the restart's temporary snapshot.
     deployment = Deployment(network, redis_config={"save": ""}).converge()
     [instance] = deployment.instances
-    write_keys(instance)
+    expected = workload.write(instance)
     deployment.variables["redis_config"]["databases"] = 32
     instance.configure()
     with (
@@ -35,7 +35,7 @@ def test_server_that_starts_with_neither_configuration_keeps_its_keys(network):
     assert failure.value.result["start_failed"]
     assert "databases 32" not in instance.config_file.read_text()
     deployment.converge()
-    assert instance.call("DBSIZE") == KEYS
+    workload.assert_content(instance, expected)
     assert not instance.observe().differs
 
 
@@ -70,10 +70,10 @@ def test_sentinel_is_not_reset_while_the_primary_is_down(network):
 
 @pytest.fixture
 def pair(network):
-    """A primary and a replica with keys."""
+    """A primary and a replica with the workload, which the attribute `content` describes."""
     deployment = Deployment(network, 2, redis_mode="replication").converge()
-    write_keys(deployment.instances[0])
-    wait_for_keys(deployment.instances)
+    deployment.content = workload.write(deployment.instances[0])
+    workload.wait_for_content(deployment.instances, deployment.content)
     return deployment
 
 
@@ -101,7 +101,8 @@ def after_promotion(fault):
 def assert_recovered(deployment):
     primary, replica = deployment.instances
     assert primary.client(socket_timeout=5).set("after", 1)
-    wait_for_keys(deployment.instances, KEYS + 1)
+    wait_for(lambda: replica.call("GET", "after"), 60)
+    workload.assert_content(deployment.instances, deployment.content, ignore=["after"])
     assert replica.is_replica_of(primary)
     assert not any(instance.observe().differs for instance in deployment.instances)
 
@@ -123,7 +124,7 @@ def test_writes_stay_blocked_after_a_failed_rollback_until_the_next_run(pair, re
     with after_promotion(replica.service.kill), raises(ModuleFailed, "SWITCHOVER_ROLLBACK_FAILED", replica.name):
         switch_over(replica)
     with pytest.raises(redis.RedisError):
-        primary.client(socket_timeout=0.2).set("user_profile:0", 0)
+        primary.client(socket_timeout=0.2).set("after", 0)
     if returns:
         replica.configure()
         replica.configure("join")

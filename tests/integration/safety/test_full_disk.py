@@ -4,6 +4,7 @@ import contextlib
 
 import pytest
 import redis
+import workload
 from disk_faults import full_disks
 from local_deployment import Deployment
 from local_doctor import diagnose_deployment, run_suggested_command
@@ -27,7 +28,7 @@ def read_aof(server):
 
 @pytest.fixture
 def recovered(network):
-    """(deployment, server, key count) after the disk was full and has space again."""
+    """(deployment, server, content) after the disk was full and has space again."""
     deployment = Deployment(network, redis_config={"appendonly": True}).converge()
     [server] = deployment.instances
     wait_for_rewrite(server)
@@ -39,37 +40,40 @@ def recovered(network):
     assert all(try_write(server, f"after:{number}") for number in range(100))
     if b"\0" not in read_aof(server):
         pytest.skip("this version of the server leaves a valid AOF")
-    return deployment, server, server.call("DBSIZE")
+    expected = workload.write(server)
+    wait_for(lambda: server.call("INFO")["aof_buffer_length"] == 0)
+    return deployment, server, expected
 
 
 @pytest.mark.smoke
 def test_doctor_leads_to_a_sound_aof_before_a_restart(recovered):
-    deployment, server, keys = recovered
+    deployment, server, expected = recovered
     run_suggested_command(diagnose_deployment(deployment).get_fix("REDIS_AOF_DAMAGED", server.name), server)
     wait_for_rewrite(server)
     assert not diagnose_deployment(deployment).critical
     server.service.restart()
-    assert server.call("DBSIZE") == keys
+    workload.assert_content(server, expected)
 
 
 @pytest.mark.parametrize("has_log", [True, False])
 def test_planned_restart_keeps_all_writes(recovered, has_log):
-    deployment, server, keys = recovered
+    deployment, server, expected = recovered
     if not has_log:
         server.log_file.write_text("")
     deployment.variables["redis_config"] |= {"tcp-backlog": 600}
     deployment.converge().configure("restart")
-    assert (server.get_config("tcp-backlog"), server.call("DBSIZE")) == ("600", keys)
+    assert server.get_config("tcp-backlog") == "600"
+    workload.assert_content(server, expected)
 
 
 def test_run_after_a_crash_keeps_all_writes_without_a_confirmation(recovered):
-    deployment, server, keys = recovered
+    deployment, server, expected = recovered
     server.service.kill()
     with pytest.raises(RuntimeError):
         server.service.start()
     assert "cistern_confirm" not in diagnose_deployment(deployment).get_fix("REDIS_DATA_CORRUPT", server.name)
     deployment.converge()
-    assert server.call("DBSIZE") == keys
+    workload.assert_content(server, expected)
 
 
 def test_unmounted_volume_does_not_become_an_empty_server(network):

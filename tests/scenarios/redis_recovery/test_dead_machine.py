@@ -9,9 +9,10 @@ import faults
 import instances
 import pytest
 import redis
+import workload
+from content import MIGRATION_DELAY_MS
 from waiting import wait_for
 
-KEYS = 300
 UNREACHABLE = "HOST_UNREACHABLE"
 # (playbook, variables, whether it completes, a code in its output). The third machine is dead.
 OPERATIONS = [
@@ -50,21 +51,19 @@ def find_primary(hosts, deployment):
     return primary
 
 
-def connect_to_cluster(hosts):
-    first = hosts["feed1a"]
-    return redis.RedisCluster(first.address, first.port, password=first.vars["redis_password"], socket_timeout=2)
+def connect(members):
+    return [each.direct(seconds=60) for each in members]
 
 
-def assert_complete(hosts):
-    """Every member has its role, and every deployment has its keys."""
+def assert_complete(hosts, data):
+    """Every member has its role, and the Content that `data` has for its deployment."""
     for name in ("cache", "queue"):
-        members = select(hosts, name).values()
         wait_for(lambda name=name: find_primary(hosts, name).direct().info()["connected_slaves"] == 2, 60)
-        wait_for(lambda members=members: all(each.direct().dbsize() == KEYS for each in members), 60)
     assert sorted(each.role() for each in select(hosts, "feed").values()) == ["master"] * 3 + ["slave"] * 3
     assert len(hosts["feed1a"].direct().execute_command("CLUSTER NODES")) == 6
-    cluster = connect_to_cluster(hosts)
-    assert all(cluster.get(f"key:{number}") for number in range(KEYS))
+    for name, expected in data.items():
+        tolerance_ms = MIGRATION_DELAY_MS if name == "feed" else 0
+        workload.wait_for_content(connect(select(hosts, name).values()), expected, tolerance_ms=tolerance_ms)
 
 
 def power_off_third_machine(hosts):
@@ -80,11 +79,10 @@ def power_off_third_machine(hosts):
 
 @pytest.fixture(scope="module", autouse=True)
 def data(all_instances):
-    clients = [find_primary(all_instances, name).direct() for name in ("cache", "queue")]
-    for client in [*clients, connect_to_cluster(all_instances)]:
-        for number in range(KEYS):
-            client.set(f"key:{number}", number)
-    assert_complete(all_instances)
+    primaries = {name: instances.list_primaries(select(all_instances, name)) for name in ("cache", "queue", "feed")}
+    written = {name: workload.write(connect(members)) for name, members in primaries.items()}
+    assert_complete(all_instances, written)
+    return written
 
 
 @pytest.fixture(scope="module")
@@ -115,7 +113,7 @@ def test_cluster_switches_over_with_other_nodes_down(playbook, all_instances):
     assert replica.role() == "master"
 
 
-def test_machine_is_replaced_at_the_same_address(playbook, all_instances):
+def test_machine_is_replaced_at_the_same_address(playbook, all_instances, data):
     faults.remove_machine(all_instances["cache3"])
     subprocess.run(
         [sys.executable, instances.ROOT / "lab/hosts.py", "up", "--inventory", playbook.inventory], check=True
@@ -126,7 +124,7 @@ def test_machine_is_replaced_at_the_same_address(playbook, all_instances):
     run = playbook.run(options=["--limit", "cache3"], fails=True, name="redis_backup")
     assert "[HOST_PREREQUISITE_MISSING]" in run.output and not run.changed
     playbook.run()
-    assert_complete(all_instances)
+    assert_complete(all_instances, data)
 
 
 def test_dead_primaries_are_removed(playbook, all_instances):
@@ -142,9 +140,9 @@ def test_dead_primaries_are_removed(playbook, all_instances):
     assert len(sentinel.sentinel_slaves("cache")) == len(sentinel.sentinel_sentinels("cache")) == 1
 
 
-def test_machine_is_replaced_at_a_new_address(replaced):
+def test_machine_is_replaced_at_a_new_address(replaced, data):
     replaced.run(options=["--inventory", str(Path(replaced.inventory).with_name("replacing.yml"))])
-    assert_complete(instances.read_instances(replaced.inventory))
+    assert_complete(instances.read_instances(replaced.inventory), data)
     assert not replaced.run().changed
 
 

@@ -7,8 +7,8 @@ import time
 import faults
 import instances
 import pytest
-from contents import dump_keys, write_mixed_keys
-from keys import describe_data_size
+import workload
+from keys import describe_data_size, replace_data
 from messages import Message, extract_codes
 from sentinel_health import has_quorum, read_monitors
 from waiting import wait_for
@@ -41,10 +41,8 @@ def override_cache_config(config):
 def test_restores_backup_without_failover(playbook, cache, record_recovery):
     primary = find_primary(cache)
     client = primary.redis()
-    client.flushall()
-    write_mixed_keys(client, 200)
-    assert client.wait(2, 30000) == 2
-    saved = dump_keys(client)
+    saved = replace_data(primary)
+    workload.wait_for_content(cache.values(), saved)
     playbook.run({"cistern_target": "cache", "cistern_confirm": "cache"}, name="redis_backup")
     client.flushall()
     client.set("written-after-backup", 1)
@@ -55,7 +53,7 @@ def test_restores_backup_without_failover(playbook, cache, record_recovery):
     wait_for(lambda: primary.redis().pipeline().set("probe", 1).delete("probe").execute(), 60)
     record_recovery("redis-restore", time.monotonic() - started, describe_data_size(primary))
 
-    wait_for(lambda: all(dump_keys(instance.redis()) == saved for instance in cache.values()), 60)
+    workload.wait_for_content(cache.values(), saved)
     assert find_primary(cache) is primary
     for instance in cache.values():
         assert read_monitors(instance.sentinel())["cache"]["down-after-milliseconds"] == "5000"

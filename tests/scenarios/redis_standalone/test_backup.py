@@ -7,7 +7,7 @@ import faults
 import instances
 import pytest
 from backups import parse_metrics
-from contents import write_random_keys
+from keys import replace_with_new_values
 from messages import Message
 from waiting import wait_for
 
@@ -36,7 +36,7 @@ def read_metrics(units, *names):
 
 
 def test_backup_playbook_creates_one_snapshot_and_updates_metrics(orders, playbook, monitored):
-    write_random_keys(orders.instance.redis(), 3000)
+    replace_with_new_values(orders.instance, 3000)
     snapshots = set(orders.snapshots())
     run = playbook.run(None, monitored, name="redis_backup")
     assert run.steps("debian12") == [Message("BACKUP_CREATE", 3000, "debian12")]
@@ -68,7 +68,7 @@ def killable(orders):
 
 def test_systemd_cleanup_unit_runs_after_a_backup_is_killed(orders, killable):
     for program, pattern in STAGES:
-        write_random_keys(orders.instance.redis(), 500)
+        replace_with_new_values(orders.instance, 500)
         orders.start_and_kill(program, pattern)
         wait_for(lambda: orders.result("take") == "signal")
         wait_for(lambda: orders.leftovers() == [], 60)
@@ -78,7 +78,7 @@ def test_systemd_cleanup_unit_runs_after_a_backup_is_killed(orders, killable):
 def test_next_backup_cleans_up_after_power_loss(orders, store, killable):
     # Freezing the SFTP server as soon as a lock is complete prevents restic from releasing it.
     freeze = f"until ls {REPOSITORY}/locks | grep -qx '[0-9a-f]*'; do sleep .02; done; pkill -STOP -u vault sshd"
-    write_random_keys(orders.instance.redis(), 500)
+    replace_with_new_values(orders.instance, 500)
     with drop_in(orders, "-clean", "[Unit]\\nConditionPathExists=/nonexistent"):
         orders.begin("take")
         faults.run_on_host(store, f'timeout 120 sh -c "{freeze}"')
@@ -130,7 +130,7 @@ def test_backup_reports_a_storage_fault_and_succeeds_once_it_is_fixed(orders, st
     if not orders.snapshots():
         orders.run("take")
     [keys] = read_metrics(orders, "keys")
-    write_random_keys(orders.instance.redis(), 600)
+    replace_with_new_values(orders.instance, 600)
     with fault(store):
         assert orders.run("take", fails=True)["text"] == error
         assert read_metrics(orders, "run_success", "repository_reachable", "keys") == [0, reachable, keys]

@@ -3,16 +3,15 @@
 import time
 
 import faults
-from contents import dump_keys, write_mixed_keys
+import workload
+from keys import replace_data
 from messages import Message
 from waiting import wait_for
 
 
 def refill(units):
-    client = units.instance.redis()
-    client.flushall()
-    write_mixed_keys(client, 300)
-    return client
+    replace_data(units.instance, 300)
+    return units.instance.redis()
 
 
 def test_data_from_a_point_in_time_recovery_survives_a_crash(media, playbook):
@@ -23,7 +22,7 @@ def test_data_from_a_point_in_time_recovery_survives_a_crash(media, playbook):
     rewritten_at = client.time()[0]
     wait_for(lambda: client.time()[0] > rewritten_at + 1)
     client.set("before", 1)
-    expected, target = dump_keys(client), client.time()[0]
+    expected, target = workload.read(client), client.time()[0]
     wait_for(lambda: client.time()[0] > target + 1)
     client.flushall()
     client.set("after", 1)
@@ -33,31 +32,31 @@ def test_data_from_a_point_in_time_recovery_survives_a_crash(media, playbook):
     request = {"cistern_target": "media", "redis_restore_to": str(target), "cistern_confirm": "media"}
     run = playbook.run(request, name="redis_restore")
     assert Message("RESTORE_LOAD", time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(target))) in run.messages
-    assert dump_keys(client) == expected
+    workload.assert_content(client, expected)
     faults.kill_service(media.instance)
     wait_for(lambda: not client.info("persistence")["loading"], 60)
-    assert dump_keys(client) == expected
+    workload.assert_content(client, expected)
     assert client.info("persistence")["aof_enabled"]
 
 
 def test_restore_refuses_backup_from_newer_redis(orders, media, playbook):
     client = refill(orders)
-    before = dump_keys(client)
+    before = workload.read(client)
     if not media.snapshots():
         media.run("take")
     request = {"cistern_target": "orders", "redis_restore_to": "latest", "redis_restore_source": "media"}
     run = playbook.run({**request, "cistern_confirm": "orders"}, fails=True, name="redis_restore")
     assert Message("BACKUP_RDB_VERSION_UNSUPPORTED") in run.messages
-    assert dump_keys(client) == before
+    workload.assert_content(client, before)
     assert client.set("writable", 1)
 
 
 def test_restore_test_loads_the_backup_of_another_deployment(orders, media, playbook):
     client = refill(orders)
-    expected = dump_keys(client)
+    expected = workload.read(client)
     backup = orders.run("take")["snapshot"]["id"]
     request = {"cistern_target": "media", "redis_restore_test_source": "orders", "cistern_confirm": "media"}
     run = playbook.run(request, name="redis_restore_test")
     assert any(backup in line and f"({len(expected)} keys" in line for line in run.output.splitlines())
-    assert dump_keys(media.instance.redis()) == dump_keys(client) == expected
+    workload.assert_content([media.instance, client], expected)
     assert client.set("writable", 1)

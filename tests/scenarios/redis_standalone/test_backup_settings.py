@@ -3,7 +3,7 @@
 import re
 
 import pytest
-from contents import write_random_keys
+from keys import replace_with_new_values
 from leaks import has_secret
 from messages import Message
 from waiting import wait_for
@@ -38,7 +38,7 @@ def list_secrets(units):
 @pytest.mark.parametrize("deployment", ["orders", "media"])
 def test_backup_secrets_are_absent_from_arguments_units_and_logs(request, deployment):
     units = request.getfixturevalue(deployment)
-    write_random_keys(units.instance.redis(), 500)
+    replace_with_new_values(units.instance, 500)
     units.sh(f"rm -f /run/seen*; cat > /run/record.py << 'END'\n{RECORD_COMMAND_LINES}\nEND")
     units.sh("systemd-run --quiet --unit=cistern-test-record python3 /run/record.py")
     for operation in ("take", "verify"):
@@ -55,7 +55,7 @@ def test_backup_secrets_are_absent_from_arguments_units_and_logs(request, deploy
 
 
 def test_rejects_wrong_repository_password(orders, playbook, override):
-    write_random_keys(orders.instance.redis(), 500)
+    replace_with_new_values(orders.instance, 500)
     settings = orders.instance.vars["redis_backup"]
     wrong = {**settings, "password": "of-another-repository", "schedule": "daily"}
     options = [*LIMIT, *override(["debian12"], {"redis_backup": wrong})]
@@ -71,7 +71,7 @@ def test_rejects_wrong_repository_password(orders, playbook, override):
 
 
 def test_disabling_backups_removes_units_and_keeps_repository(orders, playbook, override):
-    write_random_keys(orders.instance.redis(), 500)
+    replace_with_new_values(orders.instance, 500)
     orders.run("now")
     # In a container, systemd can miss the exit of a service's last process and wait for the stop timeout.
     drop_in = f"/run/systemd/system/{orders.unit}@now.service.d"

@@ -5,7 +5,8 @@ import subprocess
 import faults
 import instances
 import pytest
-from keys import build_expected_counts, count_keys, read_config_values, save_snapshot, write_test_keys
+import workload
+from keys import read_config_values, replace_data, save_snapshot
 from messages import Message
 from waiting import wait_for
 
@@ -57,8 +58,8 @@ def test_stops_a_server_that_fails_to_start_and_reports_its_log(instance, playbo
 
 
 def test_waits_for_the_volume_of_the_data_directory(instance, playbook):
-    selected, limit, data = {instance.name: instance}, ["--limit", instance.name], "/var/lib/redis"
-    write_test_keys(selected)
+    limit, data = ["--limit", instance.name], "/var/lib/redis"
+    expected = replace_data(instance)
     instance.run(
         f"systemctl stop {instance.unit}; touch /etc/fstab; cp /etc/fstab /root/fstab; mv {data} /srv/volume; "
         f"mkdir {data}; echo '/srv/volume {data} none bind,nofail' >> /etc/fstab; systemctl daemon-reload"
@@ -75,38 +76,37 @@ def test_waits_for_the_volume_of_the_data_directory(instance, playbook):
             f"systemctl stop {instance.unit}; umount {data}; cp /root/fstab /etc/fstab; systemctl daemon-reload; "
             f"mv -T /srv/volume {data}; systemctl reset-failed; systemctl start {instance.unit}"
         )
-    assert count_keys(selected) == build_expected_counts(selected)
+    workload.assert_content(instance, expected)
 
 
 def test_rebuilds_an_aof_whose_manifest_is_missing(instance, playbook):
-    selected, limit = {instance.name: instance}, ["--limit", instance.name]
+    limit = ["--limit", instance.name]
     durable = {"redis_host_config": {"appendonly": True}}
     playbook.run(durable, limit)
-    write_test_keys(selected)
+    expected = replace_data(instance)
     instance.run(f"systemctl stop {instance.unit}; rm /var/lib/redis/appendonlydir/*.manifest")
     playbook.run(durable, limit)
-    assert count_keys(selected) == build_expected_counts(selected)
+    workload.assert_content(instance, expected)
     assert playbook.run(durable, limit).changed == 0
     playbook.run({"cistern_confirm": "cache"}, limit)
 
 
 def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook, override):
     selected = {instance.name: instance}
-    write_test_keys(selected)
+    expected = replace_data(instance)
     unit = instance.run(f"systemctl cat {instance.unit}")
     change = {"unixsocket": "/var/lib/redis/taken.sock", "maxclients": 70000}
     instance.run(f"mkdir -p {change['unixsocket']}")  # Redis cannot replace a directory with its socket.
     options = override([instance.name], {"redis_host_config": change})
     run = playbook.run({}, [*options, "--limit", instance.name], fails=True)
     assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
-    assert count_keys(selected) == build_expected_counts(selected) and read_config_values(selected, "maxclients") == {
-        "10000"
-    }
+    workload.assert_content(instance, expected)
+    assert read_config_values(selected, "maxclients") == {"10000"}
     assert instance.run(f"systemctl cat {instance.unit}") == unit
 
 
 def test_keys_survive_a_reboot(all_instances, standalone):
-    write_test_keys(standalone)
+    expected = {name: replace_data(instance) for name, instance in standalone.items()}
     for instance in standalone.values():
         save_snapshot(instance)
     instances.close_tunnels(all_instances)
@@ -121,7 +121,8 @@ def test_keys_survive_a_reboot(all_instances, standalone):
             return False
 
     wait_for(is_up, 120)
-    assert count_keys(standalone) == build_expected_counts(standalone)
+    for name, instance in standalone.items():
+        workload.assert_content(instance, expected[name])
 
 
 def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, playbook):
@@ -129,7 +130,7 @@ def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, play
     instance = all_instances["debian13"]
     selected, limit = {instance.name: instance}, ["--limit", instance.name]
     change = {"redis_host_config": {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 12000}}
-    write_test_keys(selected)
+    expected = replace_data(instance)
     pid = instance.pid()
     for has_reached_phase in (
         lambda: read_config_values(selected, "maxclients") == {"12000"},
@@ -140,12 +141,11 @@ def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, play
         leftovers = instance.host.run("pgrep --list-full --full '[c]istern-shadow'; cat /tmp/cistern-shadow-*/*.conf")
         assert "requirepass" not in leftovers.stdout and "redis-server" not in leftovers.stdout
     playbook.run(change, limit)
-    assert count_keys(selected) == build_expected_counts(selected)
+    workload.assert_content(instance, expected)
     assert read_config_values(selected, "databases") == {"24"} and read_config_values(selected, "appendonly") == {"yes"}
     assert Message("REDIS_DATA_KEPT") in playbook.run({"cistern_confirm": "cache"}, limit).messages
-    assert count_keys(selected) == build_expected_counts(selected) and read_config_values(selected, "appendonly") == {
-        "no"
-    }
+    workload.assert_content(instance, expected)
+    assert read_config_values(selected, "appendonly") == {"no"}
 
 
 def test_rerun_completes_an_interrupted_package_installation(instance, playbook):

@@ -5,7 +5,8 @@ from types import SimpleNamespace
 
 import instances
 import pytest
-from keys import KEYS, build_expected_counts, count_keys, describe_data_size, write_test_keys
+import workload
+from keys import describe_data_size, replace_data
 from leaks import LEAK_SOURCES, count_occurrences, has_secret
 from messages import Message
 from waiting import wait_for
@@ -43,8 +44,8 @@ def test_wrong_masteruser_fails_the_playbook_and_a_broken_link_fails_a_strict_ru
 
 def test_manually_promoted_replica_keeps_its_keys_and_accepts_writes(feed, playbook, record_recovery):
     primary, replica = feed
-    write_test_keys({primary.name: primary})
-    wait_for(lambda: replica.redis().dbsize() == KEYS, 60)
+    expected = replace_data(primary)
+    workload.wait_for_content(replica, expected)
     primary.run(f"systemctl stop {primary.unit}")
     try:
         started = time.monotonic()
@@ -53,7 +54,7 @@ def test_manually_promoted_replica_keeps_its_keys_and_accepts_writes(feed, playb
         playbook.run({}, ["--limit", replica.name])
         assert replica.direct(seconds=60).set("written-after-promotion", 1)
         record_recovery("redis-promotion", time.monotonic() - started, describe_data_size(replica))
-        assert replica.redis().dbsize() == KEYS + 1
+        workload.assert_content(replica, expected, ignore=["written-after-promotion"])
     finally:
         # The old primary starts as a replica.
         primary.run(f"systemctl start {primary.unit}")
@@ -87,8 +88,8 @@ def test_user_passwords_do_not_leak(joined):
 def test_rolling_restart_stops_at_the_first_failure(joined, feed, playbook):
     members, restart = joined.members, {"cistern_target": "feed"}
     primary, broken = (members[each.name] for each in feed)
-    write_test_keys({primary.name: primary})
-    wait_for(lambda: count_keys(members) == build_expected_counts(members), 60)
+    expected = replace_data(primary)
+    workload.wait_for_content(members.values(), expected)
     pids = {name: member.pid() for name, member in members.items()}
     drop_in = f"/etc/systemd/system/{broken.unit}.d/broken.conf"
     broken.run(f"printf '[Service]\\nExecStartPre=/bin/false\\n' > {drop_in}; systemctl daemon-reload")
@@ -102,7 +103,7 @@ def test_rolling_restart_stops_at_the_first_failure(joined, feed, playbook):
     playbook.run(restart, joined.options, name="redis_restart")
     assert all(member.pid() != pids[name] for name, member in members.items())
     assert instances.list_primaries(members) == [primary]
-    wait_for(lambda: count_keys(members) == build_expected_counts(members), 60)
+    workload.wait_for_content(members.values(), expected)
 
 
 def test_removes_a_replica_but_not_the_primary(joined, feed, playbook):
@@ -112,7 +113,7 @@ def test_removes_a_replica_but_not_the_primary(joined, feed, playbook):
     replica, remaining = joined.members["feed3"], {name: joined.members[name] for name in ("feed1", "feed2")}
     snapshot = replica.host.file(f"{replica.vars['redis_data_dir']}/dump.rdb")
     primary = feed[0]
-    write_test_keys({primary.name: primary})
+    expected = replace_data(primary)
     assert Message("REDIS_REMOVAL_IS_PRIMARY", "feed") in remove(primary.name, fails=True).messages
     assert remove("feed3").changed == len(joined.members)
     assert replica.host.run(f"systemctl is-active {replica.unit}").stdout.strip() == "inactive"
@@ -120,4 +121,4 @@ def test_removes_a_replica_but_not_the_primary(joined, feed, playbook):
     assert snapshot.exists
     remove("feed3", redis_remove_data=True)
     assert not snapshot.exists
-    assert count_keys(remaining) == build_expected_counts(remaining)
+    workload.assert_content(remaining.values(), expected)
