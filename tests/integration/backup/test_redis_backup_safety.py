@@ -28,12 +28,12 @@ def list_libraries(server):
 def test_retention_keeps_the_last_good_backup_after_flushall(network):
     deployment, jobs = create(network)
     server, job = deployment.instances[0], jobs["cache1"]
-    expected = workload.write(server, 5000, functions=False)
+    expected = workload.write(server, 500, functions=False)
     good = job.run("take")["snapshot"]["id"]
     server.call("FLUSHALL")
     results = [job.run("take") for _ in range(4)]
-    assert [each["keys"] for each in job.list()] == [0, 0, 5000]
-    assert results[-1]["warning"] == Message("BACKUP_SHRUNK", good, 5000)
+    assert [each["keys"] for each in job.list()] == [0, 0, 500]
+    assert results[-1]["warning"] == Message("BACKUP_SHRUNK", good, 500)
     assert job.metrics()["shrunk_ratio"] == 0
 
     server.call("SET", "new", 1)

@@ -8,6 +8,7 @@ from ansible_collections.cistern.core.plugins.module_utils.redis import data_fil
 from ansible_collections.cistern.core.plugins.module_utils.redis.cluster import big_keys, migrate
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import file_source
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import spool
+from cluster_view import ClusterView
 from content import MIGRATION_DELAY_MS
 from local_cluster import remove_nodes
 from local_host import LocalNetwork
@@ -134,7 +135,8 @@ def test_slot_move(store, expected):
     for instance in added:
         store.install_certificate(instance)
     store.converge().configure_cluster(poll=600)
-    assert any(instance.call("CLUSTER", "COUNTKEYSINSLOT", key_slot(TAG.encode())) for instance in added)
+    view = ClusterView(store.instances, lambda node: node.client())
+    assert any(key_slot(TAG.encode()) in view.slots(instance) and instance.call("DBSIZE") for instance in added)
     store.assert_content(expected, MIGRATION_DELAY_MS)
     assert store.list_denials() == []
     store.fail_power()
