@@ -17,7 +17,7 @@ from .topology import NodeState
 
 # A primary without replicas discards its replication ID after this time (the default of repl-backlog-ttl).
 BACKLOG_TTL_SECONDS = 3600
-# Without a replication ID, a smaller difference is no sign of data loss: a queue may simply have been drained.
+# A smaller difference casts no doubt on an AOF that is known to be complete: a queue may simply have been drained.
 SIGNIFICANT_KEYS = 100
 # The fewest bytes that a key occupies in the replication stream: one RESP bulk string, as in DEL with many keys.
 MIN_BYTES_PER_KEY = 7

@@ -199,6 +199,7 @@ class Check:
         yield from takeover.find_changes_by_defaults(self.spec, self.deployments, observed)
         if not request.operation:
             yield from changes.warn_of_leftovers(self.spec, self.deployments, observed)
+            yield from start_risks.find_starts_without_late_members(covered, observed)
         yield from self._clusters.findings
         yield from self._find_skipped_prerequisites()
         yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._acting, [request.observed])

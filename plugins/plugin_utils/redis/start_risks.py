@@ -34,6 +34,21 @@ def find_data_loss_risks_on_start(deployments: Deployments, observed: Observed) 
                 yield risk.finding
 
 
+def find_starts_without_late_members(deployments: Deployments, observed: Observed) -> Iterator[Finding]:
+    """Yield an error for each member that a stopped primary awaits, and whose files the run could not compare."""
+    for deployment in deployments.values():
+        for host, report in _collect_reports(deployment, observed).items():
+            for late in report.stopped.awaited if report.stopped else []:
+                if not observed.get(late):
+                    yield Risk(
+                        "REDIS_PRIMARY_MAY_BE_STALE",
+                        f"The files of the stopped primary {host} may lack its last writes, as after a power failure. "
+                        f"{late} may have them, but this run has not reached that host.",
+                        f"Rerun when {late} has booted, and include it in any --limit.",
+                        late,
+                    ).finding
+
+
 def _compare_stopped_instances(name: str, stopped: Mapping[str, StoppedInstance]) -> Iterator[Risk]:
     data = {host: member.data for host, member in stopped.items()}
     primaries = [host for host, member in stopped.items() if member.primary == host]

@@ -143,7 +143,7 @@ redis_zone: ''
 # What to do if a change requires a restart. One of: rolling, report.
 redis_restart_policy: rolling
 # Seconds that a primary whose data files may be stale waits for unreachable replicas, or for a failover, before it starts.
-redis_start_guard_timeout: 60
+redis_start_guard_timeout: -1
 
 # -- Backups (disabled by default)
 # Scheduled backups of the deployment with restic, taken from an elected replica. Empty disables backups.

@@ -493,9 +493,11 @@ argument_specs:
         description:
           - Seconds that a primary whose data files may be stale waits for unreachable replicas, or for a failover, before it starts.
           - In Sentinel mode, also the seconds without a running primary after which a restarted replica can be promoted.
+          - V(-1) means 60 seconds, but a store waits 600 for a member that may still be booting. A store is a server with persistence that has
+            no C(maxmemory) or no C(allkeys-*) eviction policy.
           - B(On change:) live.
         type: int
-        default: 60
+        default: -1
       redis_backup:
         description:
           - Scheduled backups of the deployment with restic, taken from an elected replica. Empty disables backups.

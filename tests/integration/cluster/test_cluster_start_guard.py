@@ -1,5 +1,6 @@
 """A cluster primary that restarts without its latest data hands its shard to the replica."""
 
+import workload
 from local_cluster import LocalCluster
 from waiting import wait_for
 
@@ -13,14 +14,15 @@ def test_cluster_restarts_with_the_newest_snapshot_after_a_power_failure(network
     address = min(nodes[0].call("CLUSTER", "SLOTS"))[2][0]
     [primary] = [node for node in primaries if node.address == address]
     [replica] = [node for node in replicas if node.is_replica_of(primary)]
-    for count, node in enumerate((primary, replica), start=1):
-        primary.call("SET", f"{{06S}}{count}", 1)
-        wait_for(lambda node=node, count=count: node.call("DBSIZE") == count and node.call("SAVE"), 60)
+    for node in (primary, replica):
+        workload.wait_for_content(node, expected := workload.write(primary, prefix=node.name))
+        wait_for(lambda node=node: node.call("SAVE"), 60)
 
     for node in nodes:
         node.service.kill(power_loss=True)
     for node in (*replicas, primary, *primaries):
         node.service.start()
     wait_for(lambda: primary.is_replica_of(replica), 60)
-    assert primary.call("DBSIZE") == 2
+    for node in (primary, replica):
+        workload.wait_for_content(node, expected)
     wait_for(lambda: replica.call("SET", "{06S}", 1), 60)

@@ -7,6 +7,7 @@ import shlex
 from unittest import mock
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Failed
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
@@ -144,7 +145,8 @@ def test_doctor_promotes_the_only_replica_that_returns_after_a_power_failure(net
     if cache.sentinels:
         cache.wait_until_healthy()
     primary, (replica, other) = cache.primary, cache.replicas
-    wait_for(lambda: primary.call("SET", "key", 1) and replica.call("GET", "key"), 60)
+    wait_for(lambda: primary.call("SET", "key", 1), 60)
+    workload.wait_for_content(replica, expected := workload.write(primary))
     replica.call("SAVE")
     for server in (*cache.sentinels, replica, other, primary):
         server.service.kill()
@@ -153,7 +155,8 @@ def test_doctor_promotes_the_only_replica_that_returns_after_a_power_failure(net
             server.service.start()
     monkeypatch.setattr(topology, "wait_for_primary", lambda look, deployment, _seconds: settle(look, deployment, 0))
     run_promotion_of_the_doctor(cache, replica)
-    assert replica.is_primary() and replica.call("GET", "key") == "1"
+    assert replica.is_primary()
+    workload.assert_content(replica, expected)
     for sentinel in cache.sentinels:
         if sentinel.name == replica.name:
             assert read_monitors(sentinel.client())[cache.monitor]["ip"] == replica.address

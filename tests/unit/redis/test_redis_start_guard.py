@@ -38,13 +38,16 @@ def case(data, *peers, missing=(), **options):
 
 def after_power_loss(data, replica, suspended_for, **options):
     peer = follower(replace(replica, age=None), suspended_for=suspended_for)
-    return case(data, peer, has_sentinels=True, timeout=60, **options)
+    return case(data, peer, **{"has_sentinels": True, "timeout": 60, **options})
 
 
 LARGER = replace(RESTARTED, keys=600)
 SWITCHED = replace(RESTARTED, restores_id=True)
 SUCCESSOR = primary(490, previous_id="x", fork_offset=150)
 UNELECTABLE = follower(NEWER, has_voters=False)
+CLEAN = replace(RDB, origin="complete")
+FOLLOWS_C = Peer("b", AOF, follows_named=True)
+PATIENT = {"is_overdue": True, "may_wait_longer": True, "timeout": 600}
 CASES = {
     "current files": (case(NEWER, follower(RDB)), "START"),
     "newest of two replicas": (case(EMPTY, follower(RDB), follower(NEWER, "c")), "RECOVER c"),
@@ -59,6 +62,18 @@ CASES = {
     "loading replica": (case(RDB, follower(EMPTY, is_loading=True), is_overdue=True), "WAIT_FOR_LOAD"),
     "missing replica": (case(RDB, missing="b"), "WAIT"),
     "replica stays down": (case(RDB, missing="b", is_overdue=True), "START"),
+    "store waits for a late replica": (case(RDB, missing="b", **PATIENT), "WAIT"),
+    "store that has lost its files": (case(EMPTY, missing="b", **PATIENT), "BLOCK"),
+    "store whose replica kept running": (case(RDB, follower(RDB), missing="c", **PATIENT), "START"),
+    "run waits in a cluster": (case(RDB, missing="b", is_cluster=True, request=state.START, **PATIENT), "WAIT"),
+    "confirmed run does not": (case(RDB, missing="b", is_cluster=True, request=state.CONFIRMED, **PATIENT), "START"),
+    "store's replica is not yet promotable": (after_power_loss(RDB, RDB, 569, missing="c", **PATIENT), "WAIT"),
+    "store's replica is promotable soon": (after_power_loss(RDB, RDB, 570, missing="c", **PATIENT), "START"),
+    "replaced before the power loss": (case(AOF, FOLLOWS_C, missing="c", named_primary="c"), "JOIN c"),
+    "only the Sentinel names another primary": (case(AOF, missing="bc", named_primary="c"), "WAIT"),
+    "only a replica follows another primary": (case(AOF, Peer("b", AOF), missing="c", named_primary="a"), "WAIT"),
+    "stopped before its replicas": (case(CLEAN, missing="bc", may_be_replaced=True), "WAIT"),
+    "still has a replica": (case(CLEAN, follower(replace(RDB, age=None)), missing="c", may_be_replaced=True), "START"),
     "clean shutdown": (case(replace(RDB, origin="complete"), missing="b"), "START"),
     "no data and no replica": (case(EMPTY, missing="b", is_overdue=True), "BLOCK"),
     "cache without persistence": (case(EMPTY, missing="b", is_overdue=True, is_persistent=False), "START"),
@@ -90,7 +105,7 @@ CASES = {
     "empty replica": (case(EMPTY, is_replica=True), "START"),
     "replica of another primary": (case(RDB, Peer("b", EMPTY, is_primary=True), is_replica=True), "JOIN"),
     "restarted primary lacks many keys": (case(replace(AOF, keys=100), primary(3), is_replica=True), "BLOCK"),
-    "restarted primary lacks a few keys": (case(replace(AOF, keys=99), primary(3), is_replica=True), "JOIN b"),
+    "restarted primary lacks a few keys": (case(replace(AOF, keys=99), primary(3), is_replica=True), "BLOCK"),
     "cluster failover expected": (case(RDB, follower(NEWER), is_cluster=True), "WAIT"),
     "no majority of primaries": (case(RDB, UNELECTABLE, is_cluster=True), "RECOVER b"),
     "no majority and no files": (case(EMPTY, UNELECTABLE, is_cluster=True), "RECOVER b"),

@@ -205,7 +205,8 @@ def _summarize_stopped(spec: InstanceSpec, state: InstanceState) -> StoppedInsta
     primary = replication_risks.predict_primary(spec, state)
     data = replication_risks.find_replica_to_recover_from(spec, state)[1]
     host = primary and spec.deployment.hosts.get(primary, primary)
-    return StoppedInstance(host, data, spec.unit, spec.is_confirmed, needs_repair=bool(state.survey.problem))
+    awaited = replication_risks.list_awaited_members(spec, state)
+    return StoppedInstance(host, data, spec.unit, spec.is_confirmed, bool(state.survey.problem), awaited)
 
 
 def _summarize_candidate(spec: InstanceSpec, state: InstanceState) -> PrimaryCandidate | None:

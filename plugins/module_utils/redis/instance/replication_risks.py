@@ -172,6 +172,25 @@ def find_replica_to_recover_from(spec: InstanceSpec, state: InstanceState) -> tu
     return host, dataclasses.replace(newer[host], origin="complete") if host else own
 
 
+def list_awaited_members(spec: InstanceSpec, state: InstanceState) -> list[str]:
+    """Return the hosts that the start guard of a store's stopped primary would wait for, and that are not confirmed."""
+    from ..start_guard.timeouts import is_store  # Only a start needs it.
+
+    own, deployment = summarize_local_data(state), spec.deployment
+    if not deployment or spec.source or predict_primary(spec, state) != deployment.me:
+        return []
+    has_witness = any(data.age is not None for data in _summarize_data_of_replicas(spec, state).values())
+    if not own.has_data or own.origin == "complete" or has_witness or not is_store(state.current):
+        return []
+    return [
+        host
+        for endpoint, host in deployment.hosts.items()
+        if endpoint != deployment.me
+        and not _summarize_peer_data(state, endpoint)
+        and host not in map(str.strip, spec.confirm)
+    ]
+
+
 def predict_primary(spec: InstanceSpec, state: InstanceState) -> str | None:
     """Return the endpoint of the primary that this instance would have after a start, which may be itself."""
     if not spec.deployment or not state.decision:

@@ -51,6 +51,8 @@ class StoppedInstance:
     confirmed: bool
     # Whether only a run can start it, because its data files need a repair.
     needs_repair: bool = False
+    # The unreachable members that may have newer data, unless the operator has confirmed its loss.
+    awaited: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -22,17 +22,18 @@ from .. import configuration, data_sets, topology
 from ..connection import Client, parse_pairs
 from .decision import may_have_newer_data
 from .peers import ERRORS, Peers
+from .timeouts import Timeouts
 
 DIRECTIVE = "replica-priority"
 DEFAULT_PRIORITY = "100"
 COMMENT = b"\n# After synchronization, Cistern's start guard restores the priority "
 ZERO_LINE = f"{DIRECTIVE} 0\n".encode()
 POLL_SECONDS = 0.2
-# How often to look for a running primary within the start guard's timeout.
+# How often to look for a running primary within Timeouts.failover.
 PRIMARY_CHECKS = 6
-# How many timeouts an older replica waits. A newer one may start at the end of the first, and waits for its own.
-# Sentinel then tries again within twice failover-timeout, which by default equals the timeout.
-OLDER_REPLICA_TIMEOUTS = 5
+# An older replica waits twice as long, because a newer one may start at the end of the first wait, and then this many
+# times Timeouts.failover. Sentinel tries again within twice failover-timeout, which by default equals that timeout.
+SENTINEL_RETRY_TIMEOUTS = 3
 
 
 def _read(path: str) -> bytes:
@@ -100,11 +101,10 @@ def restore_config(path: str) -> None:
             file.write(b"#" * (len(comment[0]) - 2))
 
 
-def resume_when_safe(path: str, load_peers: Callable[[], Peers], timeout: float, pid: int) -> None:
+def resume_when_safe(path: str, load_peers: Callable[[], Peers], limits: Timeouts, pid: int) -> None:
     """Wait, and restore the priority of the local server, whose process ID is `pid`.
 
-    The wait ends when the server has synchronized or was promoted, or when no primary has run for `timeout` seconds.
-    That time is multiplied by OLDER_REPLICA_TIMEOUTS while another replica may have newer data.
+    The wait ends when the server has synchronized or was promoted, or when no primary has run for some time.
     After an error, `load_peers()` reads the credentials again, because a run may have changed them.
     """
     for _elapsed in wait.poll(math.inf, 1):
@@ -113,24 +113,30 @@ def resume_when_safe(path: str, load_peers: Callable[[], Peers], timeout: float,
         with contextlib.suppress(*ERRORS, ValueError, configuration.IncludeUnreadable):
             peers = load_peers()
             with contextlib.closing(peers.connect_to_local_server()) as client:
-                _wait_until_safe(client, peers, timeout)
+                _wait_until_safe(client, peers, limits)
                 if parse_pairs(client.execute_command("CONFIG", "GET", DIRECTIVE)).get(DIRECTIVE) == "0":
                     client.execute_command("CONFIG", "SET", DIRECTIVE, _read_regular_priority(path))
             restore_config(path)
             return
 
 
-def _wait_until_safe(client: Client, peers: Peers, timeout: float) -> None:
-    seen = checked = 0.0
+def compute_wait_seconds(limits: Timeouts, has_seen_primary: bool, is_older: bool) -> int:
+    """Return how long no primary must have run. One that has not run since the replica started may still be booting."""
+    seconds = limits.failover if has_seen_primary else limits.member
+    return 2 * seconds + SENTINEL_RETRY_TIMEOUTS * limits.failover if is_older else seconds
+
+
+def _wait_until_safe(client: Client, peers: Peers, limits: Timeouts) -> None:
+    seen, checked, has_seen_primary = 0.0, -math.inf, False
     for elapsed in wait.poll(math.inf, POLL_SECONDS):
         own = topology.parse_node_state(client.info())
         if own.is_primary or own.age is not None:
             return
-        if elapsed >= checked + timeout / PRIMARY_CHECKS:
+        if elapsed >= checked + limits.failover / PRIMARY_CHECKS:
             checked = elapsed
             found, missing = peers.query_other_instances()
             is_older = may_have_newer_data(found, data_sets.build_from_server_state(own))
             if peers.has_running_primary(found, missing, own.upstream or ""):
-                seen = elapsed
-            elif elapsed >= seen + timeout * (OLDER_REPLICA_TIMEOUTS if is_older else 1):
+                seen, has_seen_primary = elapsed, True
+            elif elapsed >= seen + compute_wait_seconds(limits, has_seen_primary, is_older):
                 return

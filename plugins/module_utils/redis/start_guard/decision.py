@@ -11,7 +11,7 @@ from ...host.formatting import format_duration
 from .. import data_sets, write_block
 from ..data_sets import DataSet, Newest
 from ..write_block import Block
-from . import state
+from . import state, timeouts
 
 
 class Action(enum.Enum):
@@ -38,6 +38,8 @@ class Peer:
     is_upstream: bool = False
     # the endpoint of the primary to which its replication link is up, or ""
     linked_to: str = ""
+    # whether it is a replica of Situation.named_primary
+    follows_named: bool = False
     # in a cluster: whether a majority of the primaries responds, and whether an election would have ended by now
     has_voters: bool = True
     is_election_overdue: bool = False
@@ -59,8 +61,14 @@ class Situation:
     has_sentinels: bool = False
     is_cluster: bool = False
     request: str | None = None
+    # the member that this machine's Sentinel names as the primary, or ""
+    named_primary: str = ""
+    # see state.Shutdown
+    may_be_replaced: bool = False
+    # whether Timeouts.failover has passed, and whether Timeouts.member has not
     is_overdue: bool = False
-    # redis_start_guard_timeout, in seconds
+    may_wait_longer: bool = False
+    # Timeouts.member
     timeout: int = 0
 
 
@@ -92,6 +100,23 @@ def decide_write_block(own: Block, situation: Situation) -> Block:
     of_replicas = [block for peer, block in found if block is Block.OPERATOR or not peer.is_follower]
     theirs = max(of_primaries or of_replicas, default=Block.NONE)
     return theirs if theirs >= Block.PROMOTION else own
+
+
+def list_unverified_members(situation: Situation) -> list[str]:
+    """Describe the members that may have writes which a primary lacks, although it is about to start."""
+    own = situation.data
+    if own.origin == "complete" or not situation.is_persistent:
+        return []
+    followers = [peer for peer in situation.peers if peer.is_follower]
+    found = [
+        f"{peer.host} ({peer.data})"
+        for peer in followers
+        if peer.data.age is None and not data_sets.source_has_all_writes_of_copy(own, peer.data)
+    ]
+    is_compared = (situation.request and not situation.is_cluster) or any(
+        peer.data.age is not None for peer in followers
+    )
+    return found + [f"{host} (unreachable)" for host in situation.missing if not is_compared]
 
 
 def may_have_newer_data(peers: Sequence[Peer], own: DataSet) -> bool:
@@ -128,7 +153,6 @@ def _decide_whether_to_replicate_primary(situation: Situation, primary: Peer) ->
     is_suspect = data_sets.has_diverged(primary.data, own) or (
         data_sets.has_restarted_since_copy_was_made(primary.data, own)
         and not data_sets.source_has_all_writes_of_copy(primary.data, own)
-        and (own.replication_id or own.keys >= data_sets.SIGNIFICANT_KEYS)
     )
     if is_suspect and data_sets.has_less_than_half_the_keys(primary.data, own) and situation.request != state.CONFIRMED:
         reason = f"The primary {primary.host} has {primary.data}, and would overwrite the {own} on this host."
@@ -140,6 +164,10 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
     followers = {peer.host: peer.data for peer in situation.peers if peer.is_follower and not peer.is_loading}
     if successor := _find_new_primary(situation, followers):
         return _decide_whether_to_replicate_primary(situation, successor)
+    is_replaced = situation.named_primary in situation.missing and any(peer.follows_named for peer in situation.peers)
+    if is_replaced and not any(peer.is_follower for peer in situation.peers) and not situation.request:
+        # A failover preceded the power failure. Otherwise both primaries would wait for each other.
+        return Decision(Action.JOIN, situation.named_primary)
     loading = [peer for peer in situation.peers if peer.is_loading]
     if loading and situation.data.origin != "complete":
         return _decide_to_wait_for_loading_peer(loading[0])
@@ -162,8 +190,10 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
         return Decision(Action.BLOCK, reason=reason)
     if not newest:
         return _decide_start_as_primary(situation, followers)
+    is_certain = data_sets.source_has_all_writes_of_copy(followers[newest], situation.data)
+    verb = "has" if is_certain else "seems to have"
     reason = (
-        f"The replica {newest} has newer data ({followers[newest]}) than the files on this host ({situation.data})."
+        f"The replica {newest} {verb} newer data ({followers[newest]}) than the files on this host ({situation.data})."
     )
     [replica] = [peer for peer in situation.peers if peer.host == newest]
     decision = _decide_whether_to_wait_for_failover(situation, replica, reason)
@@ -257,7 +287,8 @@ def _decide_whether_to_wait_for_replicas(situation: Situation, followers: Mappin
     if not situation.missing or any(data.age is not None for data in followers.values()):
         return None
     suspensions = [peer.suspended_for for peer in situation.peers if peer.host in followers]
-    if situation.has_sentinels and any(seconds is None or 2 * seconds >= situation.timeout for seconds in suspensions):
+    latest = situation.timeout - min(situation.timeout, timeouts.DEFAULT_SECONDS) / 2
+    if situation.has_sentinels and any(seconds is None or seconds >= latest for seconds in suspensions):
         # The primary must be running before the Sentinels can promote a replica, which may have older data.
         return None
     own = situation.data
@@ -265,12 +296,18 @@ def _decide_whether_to_wait_for_replicas(situation: Situation, followers: Mappin
         should_wait = must_wait = not followers
     else:
         # A run compares stopped members on the controller, except in a cluster.
-        should_wait = own.origin != "complete" and (situation.is_cluster or not situation.request)
+        # Sentinel would promote a replaced primary again while its successor is booting.
+        is_alone = not followers and not any(peer.is_primary for peer in situation.peers)
+        may_be_stale = own.origin != "complete" or (situation.may_be_replaced and is_alone)
+        should_wait = may_be_stale and (situation.is_cluster or not situation.request)
         has_lost_files = situation.is_persistent and (not own.has_data or own.origin == "replaced")
         must_wait = should_wait and has_lost_files and not followers and not situation.request
     reason = f"The files on this host contain {own}, and {', '.join(situation.missing)} may have newer data."
-    if should_wait and not situation.is_overdue:
-        return Decision(Action.WAIT, reason=reason)
+    # A blocked start is retried indefinitely, and reports its cause.
+    is_patient = situation.may_wait_longer and not must_wait and situation.request != state.CONFIRMED
+    if should_wait and (is_patient or not situation.is_overdue):
+        limit = "" if must_wait else f" The wait ends after at most {situation.timeout} s (redis_start_guard_timeout)."
+        return Decision(Action.WAIT, reason=reason + limit)
     return Decision(Action.BLOCK, reason=reason) if must_wait else None
 
 

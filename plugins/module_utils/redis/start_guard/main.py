@@ -24,8 +24,8 @@ from ...host import fs, records, sandbox, wait
 from ...host.findings import Finding
 from .. import configuration, data_files, data_sets, flavors, modes, write_block
 from ..connection import LibraryMissing
-from . import candidacy, state
-from .decision import Action, Decision, Situation, decide_start_action, decide_write_block
+from . import candidacy, state, timeouts
+from .decision import Action, Decision, Situation, decide_start_action, decide_write_block, list_unverified_members
 from .peers import ERRORS, Peers
 
 POLL_SECONDS = 0.5
@@ -58,29 +58,43 @@ class Guard:
             candidacy.restore_config(self.job.conf)
         origin = state.compare_data_files_with_last_shutdown(self.unit, self.settings)
         own = data_sets.build_from_data_files(files, origin)
+        shutdown = state.read_shutdown(self.unit)
         has_sentinels = modes.get_mode_by_name(self.job.mode).has_sentinels
         kind = (peers.is_replica, files.persistent, has_sentinels, peers.is_cluster)
+        sentinel_conf = os.path.join(os.path.dirname(self.job.conf), "sentinel.conf") if has_sentinels else ""
+        limits = timeouts.select(self.job.timeout, self.settings)
         began, attempts, next_attempt = time.monotonic(), 0, 0.0
         for waited in wait.poll(math.inf, POLL_SECONDS):
             if waited and (new := state.consume_start_override_file(self.unit)) is not None:
                 request = new
             if request == state.OVERRIDE:
                 break
+            peers.read_named_primary(sentinel_conf)
             found, missing = peers.query_other_instances()
             elapsed = time.monotonic() - began
             data = dataclasses.replace(own, age=files.age_seconds + int(elapsed))
-            situation = Situation(data, found, missing, *kind, request, elapsed >= self.job.timeout, self.job.timeout)
+            situation = Situation(
+                data,
+                found,
+                missing,
+                *kind,
+                request,
+                named_primary=peers.named_primary,
+                may_be_replaced=bool(shutdown and shutdown.may_be_replaced),
+                is_overdue=elapsed >= limits.failover,
+                may_wait_longer=elapsed < limits.member,
+                timeout=limits.member,
+            )
             if not request:  # A run has already decided, and may be reopening the site.
                 self.update_write_block(situation)
             decision = decide_start_action(situation)
             if decision.action is Action.JOIN:
                 self.start_as_replica_of_peer(decision, situation, peers)
             if decision.action in (Action.START, Action.JOIN):
+                self.report_unverified_start(decision, situation)
                 return self.suspend_candidacy(decision, situation, peers)
             is_due = decision.action is Action.RECOVER and time.monotonic() >= next_attempt
-            has_given_up = elapsed > self.job.timeout + LOAD_TIMEOUT_SECONDS or (
-                is_due and attempts == RECOVERY_ATTEMPTS
-            )
+            has_given_up = elapsed > limits.member + LOAD_TIMEOUT_SECONDS or (is_due and attempts == RECOVERY_ATTEMPTS)
             if decision.action is Action.BLOCK or has_given_up:
                 self.report_blocked_start(decision.reason, [] if any(peer.is_primary for peer in found) else missing)
                 # Polling until the timeout is cheaper than counting the keys again after each RestartSec.
@@ -101,6 +115,16 @@ class Guard:
         )
         self.make_safety_copy(is_confirmed=True)
         return True
+
+    def record_shutdown(self, is_clean: bool) -> None:
+        # The query can be slow, or be cut short by the machine's shutdown.
+        state.record_data_files_at_shutdown(self.unit, self.settings, is_clean)
+        has_sentinels = modes.get_mode_by_name(self.job.mode).has_sentinels
+        if has_sentinels and not self.settings["replicaof"] and timeouts.is_store(self.settings):
+            sandbox.give_up_root()
+            found, _missing = Peers(self.job.host, self.job.members, self.settings).query_other_instances()
+            if found:
+                state.record_data_files_at_shutdown(self.unit, self.settings, is_clean, may_be_replaced=True)
 
     def suspend_candidacy(self, decision: Decision, situation: Situation, peers: Peers) -> bool:
         """Keep Sentinel from promoting a replica before it has synchronized. Return whether the server may start."""
@@ -133,6 +157,17 @@ class Guard:
             self.log(Finding("REDIS_START_RETIRED", "Starting with writes blocked, because this site is retired."))
         else:
             self.log(Finding("REDIS_START_REOPENED", "Lifting the write block, because no other member has it."))
+
+    def report_unverified_start(self, decision: Decision, situation: Situation) -> None:
+        if not situation.is_replica and not decision.peer and (members := list_unverified_members(situation)):
+            self.log(
+                Finding(
+                    "REDIS_START_UNVERIFIED",
+                    f"Starting as the primary with {situation.data}. These files may lack the last writes, and it is "
+                    f"unknown whether these members have them: {', '.join(members)}.",
+                    "A replica that starts keeps a copy of its files; see docs/concepts/start-guard.md.",
+                )
+            )
 
     def report_blocked_start(self, reason: str, waits_for: Sequence[str] = ()) -> None:
         finding = Finding(
@@ -240,7 +275,8 @@ def resume_candidacy_in_background(unit: str) -> None:
     null = fs.open_descriptor(os.devnull, os.O_RDWR)
     for descriptor in range(3):
         os.dup2(null, descriptor)
-    candidacy.resume_when_safe(job.conf, load_peers, job.timeout, int(os.environ["MAINPID"]))
+    limits = timeouts.select(job.timeout, configuration.read_settings(job.conf))
+    candidacy.resume_when_safe(job.conf, load_peers, limits, int(os.environ["MAINPID"]))
 
 
 def main(operation: str, unit: str) -> int:
@@ -252,7 +288,7 @@ def main(operation: str, unit: str) -> int:
     elif operation == "stopped":
         # systemd sets EXIT_STATUS only if the server process ran.
         if "EXIT_STATUS" in os.environ and state.read_state_file(unit, "stopped") is None:
-            state.record_data_files_at_shutdown(unit, Guard(unit).settings, is_clean=os.environ["EXIT_STATUS"] == "0")
+            Guard(unit).record_shutdown(is_clean=os.environ["EXIT_STATUS"] == "0")
     else:
         if (request := state.consume_start_override_file(unit)) != state.RESTART:
             guard = Guard(unit)

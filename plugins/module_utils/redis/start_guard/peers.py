@@ -13,7 +13,7 @@ from typing import IO
 
 from ...host import fs
 from ...host.endpoint import Endpoint
-from .. import clocks, data_files, data_sets, topology
+from .. import clocks, configuration, data_files, data_sets, topology
 from ..cluster.nodes import NodeEntry, NodeTable, parse_cluster_nodes
 from ..connection import Client, Connection, ErrorReply, RedisError, parse_pairs
 from ..data_files import Settings
@@ -54,6 +54,8 @@ class Peers:
     def __init__(self, host: str, members: Mapping[str, list[str]], settings: Settings) -> None:
         self.host, self.members, self.settings = host, members, settings
         self.reached: dict[str, str] = {}
+        # See read_named_primary().
+        self.named_primary = ""
         self.is_cluster = settings.get("cluster-enabled") == "yes"
         self.nodes, self.node_id, _open_slots = self._read_cluster_nodes()
         self.myself = self.nodes.get(self.node_id, NodeEntry(""))
@@ -68,6 +70,15 @@ class Peers:
             with contextlib.suppress(FileNotFoundError, ValueError), fs.open(path, encoding="utf-8") as file:
                 return parse_cluster_nodes(line for line in file if line.strip() and line[:5] != "vars ")
         return NodeTable({}, "", [])
+
+    def read_named_primary(self, path: str) -> None:
+        """Set `named_primary` to the member that the sentinel.conf at `path` names. Sentinel keeps the file current."""
+        with contextlib.suppress(OSError, ValueError, fs.UnsafePath):
+            for name, words, _line in configuration.parse_directives(path and fs.read_text_or_empty(path)):
+                endpoint = " ".join(words[2:4]) if name == "sentinel" and words[:1] == ["monitor"] else ""
+                if host := next((each for each in self.members if self._has_endpoint(each, endpoint)), None):
+                    self.named_primary = host
+                    self.reached.setdefault(host, endpoint)
 
     def query_other_instances(self) -> tuple[list[Peer], list[str]]:
         """Query the other instances. Return those that responded, and the hosts of possible replicas that did not."""
@@ -119,7 +130,10 @@ class Peers:
             peer = Peer(
                 host, data, is_primary, is_loading, is_follower, is_upstream, linked_to, clock_lead=reply.clock_lead
             )
-            return replace(peer, min_replicas=reply.min_replicas, suspended_for=suspended_for)
+            follows_named = bool(self.named_primary) and self._has_endpoint(self.named_primary, state.upstream or "")
+            return replace(
+                peer, min_replicas=reply.min_replicas, suspended_for=suspended_for, follows_named=follows_named
+            )
         shard = self.myself.primary_id or self.node_id
         endpoints = [node.endpoint for name, node in self.nodes.items() if shard in (name, node.primary_id)]
         if not is_follower and not any(self._has_endpoint(host, endpoint) for endpoint in endpoints):

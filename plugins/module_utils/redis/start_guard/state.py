@@ -46,6 +46,7 @@ class Job:
     conf: str
     host: str
     mode: str
+    # See timeouts.select().
     timeout: int
     # {host: endpoints}. During a TLS migration, a member may listen on either of two ports.
     members: dict[str, list[str]]
@@ -57,6 +58,8 @@ class Shutdown:
 
     files: Fingerprints
     complete: bool
+    # Whether this primary of a store left running members behind, one of which Sentinel may have promoted.
+    may_be_replaced: bool = False
 
 
 @dataclass(frozen=True)
@@ -126,11 +129,18 @@ def provide_start_override_file(unit: str, request: str) -> Iterator[None]:
         remove_state_file(unit, "override")
 
 
-def record_data_files_at_shutdown(unit: str, settings: Settings, is_clean: bool) -> None:
+def record_data_files_at_shutdown(unit: str, settings: Settings, is_clean: bool, may_be_replaced: bool = False) -> None:
     files = _fingerprint_data_files(settings)
     has_saved = is_clean and all(time.time() - modified < SHUTDOWN_SAVE_SECONDS for _size, modified in files.values())
     is_complete = bool(files) and (settings.get("appendonly") == "yes" or has_saved)
-    write_state_file(unit, "stopped", json.dumps(records.dump(Shutdown(files, is_complete))))
+    write_state_file(unit, "stopped", json.dumps(records.dump(Shutdown(files, is_complete, may_be_replaced))))
+
+
+def read_shutdown(unit: str) -> Shutdown | None:
+    try:
+        return records.load(Shutdown, json.loads(read_state_file(unit, "stopped") or ""))
+    except ValueError:
+        return None
 
 
 def compare_data_files_with_last_shutdown(unit: str, settings: Settings) -> Origin:
@@ -142,9 +152,7 @@ def compare_data_files_with_last_shutdown(unit: str, settings: Settings) -> Orig
     * "replaced": they have changed since the server stopped.
     * "unknown": the stop was not recorded, or the files may lack the last writes.
     """
-    try:
-        record = records.load(Shutdown, json.loads(read_state_file(unit, "stopped") or ""))
-    except ValueError:
+    if not (record := read_shutdown(unit)):
         return "unknown"
     if record.files != _fingerprint_data_files(settings):
         return "replaced"

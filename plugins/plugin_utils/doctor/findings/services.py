@@ -105,7 +105,8 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
         "unit": server.unit,
         "state": f"{unit.active} ({unit.sub})",
         "result": "" if unit.result == "success" else unit.result,
-        "log": unit.log or unit.journal,
+        # The start guard explains its wait in the journal.
+        "log": unit.journal if unit.sub == "start-pre" else unit.log or unit.journal,
     }
     start = f"systemctl start {quoted}"
     is_empty = isinstance(state, CitusState) and not state.data.is_initialized

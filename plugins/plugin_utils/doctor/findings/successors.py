@@ -55,9 +55,9 @@ def _check_deployment(case: Diagnosis, deployment: Deployment) -> Iterator[Docto
 
 
 def _is_running(case: Diagnosis, host: str) -> bool:
-    """A primary that hangs or is loading its data has its own finding."""
+    """A primary that hangs, is loading its data, or waits in the start guard for a late member has its own finding."""
     state = case.get_evidence(host).redis
-    return bool(state and state.unit.is_active)
+    return bool(state and (state.unit.is_active or (state.unit.sub == "start-pre" and not state.blocked)))
 
 
 def _describe_replica(case: Diagnosis, host: str) -> successor.Server | None:
