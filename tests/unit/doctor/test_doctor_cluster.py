@@ -58,6 +58,23 @@ def test_doctor_prints_the_promotion_of_a_replica_without_a_primary(primary):
     assert not [name for name in seen if name.endswith("CLUSTER_BUS_BLOCKED")]
 
 
+def test_doctor_names_the_wrong_clock_of_the_replica_to_promote():
+    have = stopped("feed2")
+    have["feed4"]["redis"]["later"] = {"master_link_status": "down"}
+    have["feed4"]["clock"] = {"least": 7200, "most": 7201}
+    assert_finding(diagnose(have)["feed4 REDIS_REPLICA_NOT_PROMOTED"], evidence=["cistern_confirm=feed2,feed4"])
+
+
+def test_doctor_suggests_no_promotion_while_the_start_guard_of_the_primary_waits():
+    have = stopped("feed2")
+    unit = {"active": "activating", "sub": "start-pre", "journal": ["REDIS_START_DELAYED"], "log": ["old"]}
+    have["feed2"]["redis"] = {**STOPPED, "unit": {**STOPPED["unit"], **unit}}
+    have["feed4"]["redis"]["later"] = {"master_link_status": "down"}
+    seen = diagnose(have)
+    assert_finding(seen["feed2 REDIS_STOPPED"], evidence=["REDIS_START_DELAYED"])
+    assert "feed4 REDIS_REPLICA_NOT_PROMOTED" not in seen
+
+
 def test_doctor_reports_unserved_slots_as_the_root_cause_and_omits_the_clusterdown_finding():
     have = stopped("feed2", "feed4")
     for host in ("feed1", "feed3", "feed5", "feed6"):

@@ -75,7 +75,7 @@ class Peers:
         """Set `named_primary` to the member that the sentinel.conf at `path` names. Sentinel keeps the file current."""
         with contextlib.suppress(OSError, ValueError, fs.UnsafePath):
             for name, words, _line in configuration.parse_directives(path and fs.read_text_or_empty(path)):
-                endpoint = " ".join(words[2:4]) if name == "sentinel" and words[:1] == ["monitor"] else ""
+                endpoint = " ".join(words[2:4]) if name == "sentinel" and words and words[0] == "monitor" else ""
                 if host := next((each for each in self.members if self._has_endpoint(each, endpoint)), None):
                     self.named_primary = host
                     self.reached.setdefault(host, endpoint)
