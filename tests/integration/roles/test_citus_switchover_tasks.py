@@ -59,11 +59,12 @@ def switch_over(tmp_path, **results):
         "citus_etcd_endpoints": [f"192.0.2.{number}:2379" for number in (7, 8, 9)],
         "ansible_connection": "local",
         "ansible_become": False,
-        "ansible_pipelining": False,
     }
     inventory = {"citus": {"hosts": hosts, "vars": variables}, "citus_coordinator": {"hosts": {"c1": {}, "c2": {}}}}
     (tmp_path / "hosts.json").write_text(json.dumps(inventory))
-    play = plays.Play(["playbooks/citus_switchover.yml", "-i", f"{tmp_path}/hosts.json", "-e", "cistern_target=w1"])
+    # The script in place of Python needs each module as a file.
+    options = ["-i", f"{tmp_path}/hosts.json", "-e", "cistern_target=w1", "-e", "ansible_pipelining=false"]
+    play = plays.Play(["playbooks/citus_switchover.yml", *options])
     output = play.communicate(240)[0]
     print(output)
     ran = [[name for name in GROUPS if (tmp_path / name / f"{each}.request").exists()] for each in MODULES]

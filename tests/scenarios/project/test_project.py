@@ -127,7 +127,7 @@ def test_requiretty_is_explained_and_its_remedy_works(project, inventory):
         assert Message("HOST_TERMINAL_REQUIRED") in extract_messages(project.run([play], fails=True))
         project.run([without_pipelining])
     finally:
-        project.run([{"hosts": host.name, "become": True, "tasks": [{"command": f"rm {rule}"}]}])
+        project.run([{"hosts": "monitoring", "become": True, "tasks": [{"command": f"rm {rule}"}]}])
     assert connect(host.address).config_get("timeout") == {"timeout": "400"}
 
 
