@@ -57,3 +57,18 @@ def test_run_with_limit_selects_only_hosts_within_the_limit():
     """Sentinels can run on the instances' hosts, so the selection must not depend on an inventory group."""
     selected = select_among({"a": with_drift(instance=True)})
     assert selected == Selection(instances=["a"], sentinels=["a"], hosts=["a"], active=["a"], reached=["a"])
+
+
+@pytest.mark.parametrize(
+    ("firewall", "has_drift", "is_connected", "is_selected"),
+    [(None, False, True, False), (None, True, True, True), (None, False, False, True), (True, False, False, False)],
+)
+def test_all_cluster_nodes_are_selected_if_one_may_need_new_bus_rules(firewall, has_drift, is_connected, is_selected):
+    variables = {"redis_mode": "cluster", "redis_cluster_replicas": 0, "cistern_firewall": firewall}
+    spec = build_spec({name: {**variables, "ansible_host": f"192.0.2.{ord(name)}"} for name in "abc"})
+    node = {"reachable": True, "entries": {"id": {"endpoint": "192.0.2.98 6379", "connected": is_connected}}}
+    first = build_observation(needs_changes={"instance": False, "bus": has_drift}, instance={"node": node})
+    selected = host_selection.select_hosts(
+        spec, build_deployments(spec), {"a": first, "b": with_drift(), "c": with_drift()}
+    )
+    assert selected.instances == ([*"abc"] if is_selected else [])
