@@ -12,6 +12,7 @@ from local_host import ModuleFailed
 from local_promotion import promote
 from local_redis import PASSWORD, start_server
 from local_sentinel import SentinelDeployment
+from local_services import NEWEST
 from messages import raises
 from waiting import wait_for
 from wrong_clock import restart_with_shifted_clock, shift_clock
@@ -93,6 +94,7 @@ def test_cluster_gives_neither_a_shard_nor_slots_to_a_node_with_a_wrong_clock(ne
     assert not any(re.search(r"myself.* connected \d", node.call("CLUSTER", "NODES")) for node in new)
 
 
+@pytest.mark.skipif(NEWEST == "valkey", reason="the local hosts run Valkey as redis_flavor redis")
 def test_follower_with_a_wrong_clock_is_not_promoted(network):
     source = start_server(network)
     expected = write_sessions(source)
