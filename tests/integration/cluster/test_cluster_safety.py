@@ -7,6 +7,7 @@ from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_cluster, start_cluster_node
 from messages import Message, extract_codes, raises
+from waiting import wait_for
 
 LIBRARY = "#!lua name=shop\nredis.register_function('price', function() return %d end)"
 FAST = {"cluster-node-timeout": 1000, "cluster-require-full-coverage": "no"}
@@ -89,6 +90,7 @@ def test_detached_replica_does_not_load_its_former_keys_after_a_crash(network, a
     own = workload.read(replica)
     replica.service.kill()
     replica.service.start()
+    wait_for(lambda: "cluster_state:ok" in replica.call("CLUSTER", "INFO"), 60)
     loaded = workload.read(replica)
     assert loaded.items.keys() <= own.items.keys()
     if appendonly:
