@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import io
 import itertools
 import re
 import select
@@ -19,7 +18,7 @@ import socket
 import sys
 import threading
 import time
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Any, TypeVar
 
 from ..host import fs, packages, wait
@@ -367,7 +366,7 @@ class Connection:
             if header.startswith(b"-"):
                 raise ErrorReply(header[1:].decode(errors="replace").strip())
             if delimited := re.fullmatch(rb"\$EOF:(.{40})\r\n", header):
-                yield from _read_until_delimiter(stream, delimited[1])
+                yield from _read_until_delimiter(stream.read1, delimited[1])
                 return
             if not re.fullmatch(rb"\$\d+\r\n", header):
                 raise ConnectionError("the server did not send a snapshot")
@@ -379,11 +378,11 @@ class Connection:
                 yield block
 
 
-def _read_until_delimiter(stream: io.BufferedReader, delimiter: bytes) -> Iterator[bytes]:
+def _read_until_delimiter(read: Callable[[int], bytes], delimiter: bytes) -> Iterator[bytes]:
     """Yield a snapshot of unknown size, which a server sends after REPLCONF capa eof."""
     end = b""
     while end != delimiter:
-        if not (block := stream.read1(SNAPSHOT_BLOCK_BYTES)):
+        if not (block := read(SNAPSHOT_BLOCK_BYTES)):
             raise ConnectionError("the server closed the connection")
         block = end + block
         end = block[-len(delimiter) :]
