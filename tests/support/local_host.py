@@ -76,6 +76,7 @@ class LocalHost:
             # The services inherit the limit of the test process, whatever their units ask for.
             "module_utils.host.systemd.read_highest_open_files_limit": lambda: 0,
             "module_utils.host.systemd.RUNTIME_DIRECTORY": f"{root}/run/cistern",
+            "module_utils.redis.aof.CHECK_RDB": find_program("redis-check-rdb"),
             "module_utils.redis.flavors.BINARY": find_program("redis-server"),
             "module_utils.redis.flavors.SENTINEL": find_program("redis-sentinel"),
             "module_utils.redis.flavors.USER": USER,

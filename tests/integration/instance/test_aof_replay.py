@@ -88,6 +88,7 @@ def test_refuses_an_aof_if_the_acl_file_denies_the_default_user_what_others_may_
     instance, rules, users, is_refused
 ):
     path = instance.host.path("/etc/redis/users.acl")
+    rules = rules.replace(" &*", "") if instance.call("INFO")["redis_version"].startswith("6.0") else rules
     path.write_text(f"user default on #{hashlib.sha256(PASSWORD.encode()).hexdigest()} {rules}\n")
     instance.variables |= {"redis_users": users, "redis_config": {"aclfile": str(path)}}
     assert instance.observe().errors == []

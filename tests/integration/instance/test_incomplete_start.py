@@ -14,7 +14,7 @@ from messages import Message, raises
 from waiting import wait_for
 
 AOF = {"appendonly": True, "maxmemory-policy": "noeviction"}
-FAILING_COMMAND = b"*3\r\n$6\r\nRENAME\r\n$7\r\nmissing\r\n$5\r\nother\r\n"
+FAILING_COMMAND = b"*2\r\n$6\r\nSELECT\r\n$2\r\n99\r\n"
 
 
 def read_files(server):
@@ -122,10 +122,10 @@ def test_server_that_logs_an_error_while_loading_stays_stopped_until_confirmed(i
         instance.service.stop()
     files = {}
     damage = before_next_start(instance, lambda: (append_failing_command(instance), files.update(read_files(instance))))
-    with damage, raises(ModuleFailed, "REDIS_DATA_INCOMPLETE", "no such key"):
+    with damage, raises(ModuleFailed, "REDIS_DATA_INCOMPLETE", "out of range"):
         instance.configure(phase, force_restart=phase == "restart")
     assert not instance.service.pid and not instance.service.enabled and read_files(instance) == files
-    assert instance.observe().errors == [Message("REDIS_DATA_INCOMPLETE", "no such key")]
+    assert instance.observe().errors == [Message("REDIS_DATA_INCOMPLETE", "out of range")]
 
     instance.variables["cistern_confirm"] = instance.name
     instance.configure()
@@ -161,7 +161,10 @@ def test_restart_detects_older_data_files(instance, reconfigure, tmp_path, confi
 
 
 def test_no_replica_copies_a_primary_that_restarted_with_less_data(network):
-    deployment = Deployment(network, 3, redis_mode="replication", redis_config=AOF, redis_group_config={}).converge()
+    # The default of Redis 7.0 and later.
+    delayed = {"repl-diskless-sync": True, "repl-diskless-sync-delay": 5}
+    deployment = Deployment(network, 3, redis_mode="replication", redis_config=AOF, redis_group_config=delayed)
+    deployment.converge()
     primary, *replicas = deployment.instances
     expected = workload.write(primary)
     workload.wait_for_content(replicas, expected)

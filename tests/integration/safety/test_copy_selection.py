@@ -35,7 +35,6 @@ class Case:
         config = {"appendonly": True, "appendfsync": "always", "save": ["3600 1"], **config}
         self.deployment = Deployment(network, redis_config=config)
         [self.server] = self.deployment.instances
-        self.server.host.overrides["module_utils.redis.aof.CHECK_RDB"] = find_program("redis-check-rdb")
         local_aof_check.enable(self.server)
         self.deployment.converge()
         self.directory = self.server.data_directory
