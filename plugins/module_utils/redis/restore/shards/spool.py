@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import struct
-import time
 from collections.abc import Iterator
 from typing import NamedTuple
 
@@ -18,11 +17,18 @@ BATCH_BYTES = 256 << 10
 _HEADER = struct.Struct("!QQQ")
 # How much larger a key is than in an RDB file. DUMP appends a version and a checksum.
 OVERHEAD_BYTES = _HEADER.size + 10
-# Returns the TTL and value of each key until the batch is full.
+# Returns the expiry time, which is negative without one, and the value of each key until the batch is full.
 _DUMP_SCRIPT = """
+local function read_expiry(key)
+  local expiry = redis.pcall('PEXPIRETIME', key)
+  if type(expiry) == 'number' then return expiry end
+  -- Redis 6 lacks that command.
+  local now, ttl = redis.call('TIME'), redis.call('PTTL', key)
+  return ttl < 0 and ttl or now[1] * 1000 + math.floor(now[2] / 1000) + ttl
+end
 local found, size = {}, 0
 for index, key in ipairs(KEYS) do
-  found[index] = {redis.call('PTTL', key), redis.call('DUMP', key) or ''}
+  found[index] = {read_expiry(key), redis.call('DUMP', key) or ''}
   size = size + #found[index][2]
   if size > 16 * ARGV[1] then break end
 end
@@ -45,11 +51,10 @@ def write_keys(source: Client, slots: list[str], path: str) -> None:
         for page in scan_keys_in_batches(source):
             keys = [key for key in map(_encode, page) if compute_key_slot(key) in wanted]
             while keys:
-                now = int(time.time() * 1000)
                 dumped = source.execute_command("EVAL", _DUMP_SCRIPT, len(keys), *keys, BATCH_BYTES)
-                for key, (ttl, text) in zip(keys, dumped):
+                for key, (expiry, text) in zip(keys, dumped):
                     if value := _encode(text):
-                        file.writelines((_HEADER.pack(now + ttl if ttl >= 0 else 0, len(key), len(value)), key, value))
+                        file.writelines((_HEADER.pack(max(expiry, 0), len(key), len(value)), key, value))
                 del keys[: len(dumped)]
 
 
