@@ -83,9 +83,8 @@ def create(network, size, mode, value_bytes=16, **variables):
     written = {}
     for prefix, command in ((IN_BASE, "BGREWRITEAOF"), (IN_OLD_SNAPSHOT, "SAVE"), (ALL, "PING")):
         wait_until_idle(server)
-        options = {"value_bytes": value_bytes, "functions": mode != "cluster"}
-        options = options if prefix == IN_BASE else {"functions": False}
-        written[prefix] = workload.write(server, 60, prefix=prefix, **options)
+        options = {"value_bytes": value_bytes} if prefix == IN_BASE else {}
+        written[prefix] = workload.write(server, 60, prefix=prefix, functions=mode != "cluster", **options)
         wait_until_idle(server)
         server.call(command)
     for each in deployment.instances:
