@@ -139,6 +139,9 @@ def test_slot_move(store, expected):
     assert any(key_slot(TAG.encode()) in view.slots(instance) and instance.call("DBSIZE") for instance in added)
     store.assert_content(expected, MIGRATION_DELAY_MS)
     assert store.list_denials() == []
+    if is_redis_6():
+        # That version appends the remaining TTL of a migrated key to the AOF, so a replay would start it again.
+        store.rewrite_aof()
     store.fail_power()
     store.assert_content(expected, MIGRATION_DELAY_MS)
     remove_nodes(store, added)
