@@ -66,7 +66,7 @@ def find_skipped_commands(unit: str, log_file: str, info: Info) -> Loss | None:
     count = info.get_int("unexpected_error_replies") - (len(logged) - len(replies))
     if count <= 0:
         return None
-    cause = f' ("{escape_unprintable(replies[0][:200])}")' if replies else ""
+    cause = f' ("{escape_unprintable(replies[0][:300])}")' if replies else ""
     problem = f"the server skipped {format_count(count, 'command')} of its AOF when it started{cause}"
     return Loss(problem, _describe_replay(unit, info))
 
@@ -91,10 +91,10 @@ def _describe_replay(unit: str, info: Info) -> str:
     kept = "The AOF still contains all of them, followed by all later writes."
     if not info.is_primary:
         return f"{kept} A confirmed run keeps a copy of it, from which you can recover the keys."
-    replicas = "stop Redis on its replicas, then " if info.replicas else ""
     return (
-        f"{kept} To replay it, {replicas}run `{quote_shell('systemctl', 'stop', unit)}` on this host, and run "
-        f"cistern.core.redis, which gives the user {acl.DEFAULT} the permissions for that."
+        f"{kept} To replay it, run `{quote_shell('systemctl', 'stop', unit)}` on all of its replicas, if it has any, "
+        f"and then on this host. Then run cistern.core.redis, which gives the user {acl.DEFAULT} the permissions for "
+        "the replay."
     )
 
 

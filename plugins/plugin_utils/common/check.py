@@ -48,6 +48,7 @@ DATA_SAFETY_CODES = {
     "REDIS_CLOCK_DIFFERS",
     "REDIS_CLUSTER_MODE_CHANGED",
     "REDIS_DATABASE_HAS_KEYS",
+    "REDIS_DATA_INCOMPLETE",
     "REDIS_DATA_PATH_CHANGED",
     "REDIS_DATA_PATH_IN_USE",
     "REDIS_DISK_SPACE_LOW",
@@ -240,7 +241,7 @@ def build_failure_result(
     }
     return {
         "failed": True,
-        "msg": "Validation failed. No server was changed.",
+        "msg": "Validation failed. None of the requested changes was made.",
         "validation_errors": {
             str(heading): [escape_unprintable(text) for text in texts] for heading, texts in sections.items() if texts
         },

@@ -109,7 +109,8 @@ class Check:
     def find_problems(self) -> Iterator[Finding]:
         """Yield all errors and warnings."""
         observed = self._observed if self.request.machines else {}
-        if refused := changes.find_changes_of_fixed_variables(self._declared, observed):
+        refused = changes.find_changes_of_fixed_variables(self._declared, observed)
+        if refused := refused or start_risks.find_incomplete_starts(observed):
             # The other errors would follow from these, and their remedies would lead further astray.
             yield from refused
             return

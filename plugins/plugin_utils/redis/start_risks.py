@@ -22,6 +22,17 @@ def _collect_reports(deployment: Deployment, observed: Observed) -> dict[str, In
     return {host: report for host in deployment.instance_hosts if (report := get_instance_report(observed, host))}
 
 
+def find_incomplete_starts(observed: Observed) -> list[Finding]:
+    """Return the error of each server that has started without all of its data, unless the operator accepts that."""
+    return [
+        error
+        for host in observed
+        if (report := get_instance_report(observed, host))
+        for error in report.errors
+        if error.code == "REDIS_DATA_INCOMPLETE"
+    ]
+
+
 # -- Stopped instances
 
 
@@ -97,6 +108,11 @@ def find_split_brain_errors(deployments: Deployments, observed: Observed) -> lis
 
 def select_primary_to_start_first(deployment: Deployment, observed: Observed) -> str:
     """Return the host to configure before its peers, so that they replicate its data, or "" if there is none."""
+    stopped = [each.stopped for each in _collect_reports(deployment, observed).values()]
+    primaries = {each.primary if each else None for each in stopped}
+    if deployment.traits.has_sentinels and len(stopped) > 1 and len(primaries) == 1 and None not in primaries:
+        # All are stopped. The replicas would wait only briefly for a primary that the Sentinels consider down.
+        return str(primaries.pop())
     candidates = _list_primary_candidates(deployment, observed)
     if len(candidates) > 1:
         return deployment.initial_primary if deployment.initial_primary in candidates else ""

@@ -61,7 +61,7 @@
       when: __redis_certificates.is_needed
       tags: [redis, redis_configure]
 
-    - name: Apply the primary's new address or port before reconfiguring its replicas
+    - name: Start the primary, or apply its new address or port, before configuring its replicas
       cistern.core.redis_config:
         phase: change
         instance: "{{ __redis_instance }}"

@@ -46,8 +46,8 @@ def append_failing_command(server):
         file.write(FAILING_COMMAND)
 
 
-def drop_transactions(deployment):
-    """Stop and start all servers as release 1.0.0 configured them. Return the content before that."""
+def drop_transactions(deployment, started=()):
+    """Stop all servers as release 1.0.0 configured them, and start them or `started`. Return the prior content."""
     primary, *replicas = deployment.instances
     expected = workload.write(primary)
     workload.wait_for_content(deployment.instances, expected)
@@ -57,9 +57,9 @@ def drop_transactions(deployment):
         server.call("CONFIG REWRITE")
     for server in [*replicas, primary]:
         server.service.stop()
-    for server in deployment.instances:
+    for server in started or deployment.instances:
         server.service.start()
-    wait_for(lambda: all(each.is_replica_of(primary) for each in replicas), 30)
+    wait_for(lambda: started or all(each.is_replica_of(primary) for each in replicas), 30)
     if not primary.call("INFO")["unexpected_error_replies"]:
         pytest.skip("this server replays its AOF without checking permissions")
     return expected
@@ -71,6 +71,8 @@ def test_run_refuses_a_server_that_dropped_transactions_and_its_remedy_returns_t
     primary, *replicas = deployment.instances
     expected = drop_transactions(deployment)
     assert workload.list_differences(expected, workload.read(primary))
+    # This snapshot is newer than the AOF, and lacks the transactions.
+    primary.call("SAVE")
 
     assert primary.observe().errors == [Message("REDIS_DATA_INCOMPLETE", "NOPERM", "still contains", primary.unit)]
     assert [each.observe().errors for each in replicas] == [[]] * len(replicas)
@@ -88,6 +90,19 @@ def test_run_refuses_a_server_that_dropped_transactions_and_its_remedy_returns_t
     deployment.converge()
     workload.wait_for_content(deployment.instances, expected)
     assert not any(each.observe().errors for each in deployment.instances)
+
+
+def test_run_reports_only_the_primary_if_its_replicas_have_not_copied_it(network):
+    deployment = Deployment(network, 3, redis_mode="sentinel", redis_default_user=False, redis_config=AOF).converge()
+    primary, *replicas = deployment.instances
+    expected = drop_transactions(deployment, started=[primary])
+    with pytest.raises(ModuleFailed) as refusal:
+        deployment.validate()
+    assert refusal.value.result["errors"] == [Message("REDIS_DATA_INCOMPLETE", primary.name)]
+    primary.service.stop()
+    assert deployment.validate().selected.moved_primaries == {deployment.name: primary.name}
+    deployment.converge()
+    workload.wait_for_content([primary, *replicas], expected)
 
 
 def test_confirmed_run_keeps_a_copy_of_the_aof_and_continues(network):

@@ -1,14 +1,14 @@
 """The newest copy of the data survives a start, whether a run or the service manager starts the server."""
 
+import functools
 import shutil
+from types import SimpleNamespace
 
 import pytest
-import redis
 import workload
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from local_deployment import Deployment
 from local_host import ModuleFailed
-from local_keys import wait_for_keys
 from messages import Message, extract_codes, extract_messages, raises
 from waiting import wait_for
 
@@ -250,7 +250,10 @@ def test_former_primary_starts_as_a_replica_after_its_replica_was_promoted(netwo
 
 
 def start_unmanaged(server, count, obstacle=None):
-    """Start a server with `count` keys on a hand-written redis.conf. `obstacle` hides it from the other members."""
+    """Start a server with `count` keys on a hand-written redis.conf. Return its content.
+
+    `obstacle` hides it from the other members.
+    """
     directives = {"bind": server.address, "port": server.port, "dir": server.data_directory}
     directives |= {"requirepass": server.password, "supervised": "auto"}
     if obstacle:
@@ -258,25 +261,24 @@ def start_unmanaged(server, count, obstacle=None):
         directives[obstacle] = {"bind": f"{prefix}.{100 + int(number)}", "requirepass": f"old-{number}"}[obstacle]
     server.config_file.write_text("".join(f"{name} {value}\n" for name, value in directives.items()))
     server.service.start()
-    with redis.Redis(directives["bind"], server.port, password=directives["requirepass"]) as client:
-        for number in range(count):
-            client.set(f"{server.name}:{number}", 1)
+    client = functools.partial(server.client, host=directives["bind"], password=directives["requirepass"])
+    return workload.write(SimpleNamespace(client=client, name=server.name), count, prefix=server.name)
 
 
 @pytest.mark.parametrize("obstacle", ["bind", pytest.param("requirepass", marks=pytest.mark.smoke)])
 def test_no_new_primary_is_started_while_an_existing_redis_server_cannot_be_queried(network, obstacle):
     deployment = Deployment(network, 2, redis_mode="replication")
     new, existing = deployment.instances
-    start_unmanaged(existing, 1, obstacle)
+    written = start_unmanaged(existing, 1, obstacle)
 
     with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN", existing.name, "redis_initial_primary"):
         deployment.converge()
     assert not new.service.pid
 
-    deployment.variables["redis_initial_primary"] = existing.name
+    deployment.variables |= {"redis_initial_primary": existing.name, "cistern_confirm": deployment.name}
     deployment.converge()
     assert new.is_replica_of(existing)
-    wait_for_keys(deployment.instances, 1)
+    workload.wait_for_content(deployment.instances, written)
 
 
 @pytest.mark.parametrize(
@@ -287,8 +289,7 @@ def test_one_of_two_primaries_with_data_becomes_a_replica_after_the_operator_pic
 ):
     deployment = Deployment(network, 3, redis_mode="replication")
     servers, counts = deployment.instances[:2], (30, 20)
-    for server, count, obstacle in zip(servers, counts, obstacles, strict=True):
-        start_unmanaged(server, count, obstacle)
+    written = [start_unmanaged(*each) for each in zip(servers, counts, obstacles, strict=True)]
     winner, loser = servers[chosen], servers[1 - chosen]
     listed = [[server.name, count] for server, count in zip(servers, counts, strict=True)]
     with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN", *listed, f"cistern_confirm={loser.name}"):
@@ -297,10 +298,10 @@ def test_one_of_two_primaries_with_data_becomes_a_replica_after_the_operator_pic
     deployment.variables |= {"redis_initial_primary": winner.name, "cistern_confirm": winner.name}
     with raises(ModuleFailed, "REDIS_PRIMARY_HIDDEN"):
         deployment.converge()
-    deployment.variables["cistern_confirm"] = loser.name
+    deployment.variables["cistern_confirm"] = [loser.name, deployment.name]
     deployment.converge()
     assert all(server.is_replica_of(winner) for server in deployment.instances if server is not winner)
-    wait_for_keys(deployment.instances, counts[chosen])
+    workload.wait_for_content(deployment.instances, written[chosen])
     assert count_kept_keys(loser, "confirmed") == counts[1 - chosen]
 
 

@@ -242,7 +242,10 @@ def _survey_files(spec: InstanceSpec, state: InstanceState, current: Settings, c
         if missing := loading.check_mount(directory, was_used=directory == used):
             return missing
     if not client:
-        return loading.survey_files(current, log or systemd.read_journal_tail(spec.unit), spec.unit)
+        found = loading.survey_files(current, log or systemd.read_journal_tail(spec.unit), spec.unit)
+        # A server that has skipped commands saves snapshots that differ from its AOF.
+        is_explained = found.is_ambiguous and incomplete.find_replay_problem(text)
+        return loading.Survey(is_ambiguous=True) if is_explained else found
     if current["appendonly"] != "yes" or state.persistence_errors or not loading.has_settled_aof(client.info()):
         return loading.Survey()
     limit = math.inf if loading.is_suspicious(log) else 0

@@ -181,9 +181,10 @@ def endangers_files(state: InstanceState) -> bool:
 def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
     """Whether the RDB and AOF files must be copied before the change is applied.
 
-    A copy is needed in two cases:
+    A copy is needed in these cases:
 
     * The operator has confirmed a change that could lose data.
+    * A stopped server starts from its AOF, although its snapshot may have other data.
     * A stopped server has data in a format (RDB or AOF) that `appendonly` in redis.conf does not select.
     """
     if state.survey.data:  # The repair keeps the files.
@@ -199,9 +200,9 @@ def needs_safety_copy(state: InstanceState, has_confirmed_risks: bool) -> bool:
 def make_safety_copy(state: InstanceState, client: Client | None, has_confirmed_risks: bool) -> Finding | None:
     """Make a safety copy of the instance's data and return recovery instructions, or None if there is no data."""
     settings = state.current
-    # Without a confirmation, the files do not match appendonly in redis.conf; see needs_safety_copy().
+    # These are the cases of needs_safety_copy().
     mismatch = "unexpected-aof" if settings.get("appendonly") == "yes" else "missing-aof"
-    label = "confirmed" if has_confirmed_risks else mismatch
+    label = "confirmed" if has_confirmed_risks else "other-snapshot" if state.survey.is_ambiguous else mismatch
     # After an incomplete start, the files have more than a new snapshot would.
     if not client or not state.keys or state.loss:
         return data_files.make_safety_copy(settings, label)
