@@ -12,3 +12,7 @@ fixed:
   - >-
     A `maxclients` above the limit on open files is refused before any change. No value that the server replaces at its start causes a restart in
     every run.
+  - >-
+    The first run on an existing Redis server without `python3-redis` inspected it as if it were stopped, and so made some changes before it
+    refused the run.
+  - A run starts a Sentinel deployment whose Redis servers are all stopped while its Sentinels are running.

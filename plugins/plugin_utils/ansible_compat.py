@@ -298,10 +298,15 @@ def is_play_in_check_mode(action: ActionBase) -> bool:
     return bool(action._task.get_play().check_mode)
 
 
-def add_task_environment(action: ActionBase, variables: Mapping[str, str]) -> None:
-    """Set environment variables for the modules that an action runs from now on."""
+@contextlib.contextmanager
+def add_task_environment(action: ActionBase, variables: Mapping[str, str]) -> Iterator[None]:
+    """Set environment variables for the modules that an action runs within the `with` block."""
     current = action._task.environment or []
     action._task.environment = [*(current if isinstance(current, list) else [current]), dict(variables)]
+    try:
+        yield
+    finally:
+        action._task.environment = current
 
 
 def forget_remote_temporary_directory(action: ActionBase) -> None:

@@ -15,7 +15,7 @@ from dataclasses import dataclass
 
 from ..host import versions
 from ..host.formatting import format_count
-from . import runtime
+from . import health, runtime
 from .connection import Client, RedisError, Reply
 from .data_sets import MIN_BYTES_PER_KEY
 from .info import Info
@@ -49,24 +49,32 @@ class Summary:
 
 
 def summarize_and_pause(client: Client) -> Summary | None:
-    """Summarize a server that is about to stop, and hold back further writes. None if it lacks CLIENT PAUSE."""
+    """Summarize a server that is about to stop, and hold back further writes. None if it cannot do that."""
     first, samples = client.info(), []
     # The commands may be renamed, or a cluster may be down.
     with contextlib.suppress(RedisError):
         samples = list(_take_samples(client, first))
-    pause = ["CLIENT", "PAUSE", PAUSE_SECONDS * 1000, *(["WRITE"] if versions.parse(first.version) >= (6, 2) else [])]
-    try:
-        *_done, text, _paused = client.execute_pipeline(
-            [("SELECT", 0), ("CONFIG", "SET", "auto-aof-rewrite-percentage", 0), ("INFO",), pause]
-        )
-    except RedisError:
+    if not (info := _pause(client, first)):
         return None
-    info = Info.parse(text)
     # A save resets the counter of changes.
     is_counted = info.get_int("rdb_last_save_time") == first.get_int("rdb_last_save_time")
     changes = info.get_int("rdb_changes_since_last_save") - first.get_int("rdb_changes_since_last_save")
     evicted = info.get_int("evicted_keys") - first.get_int("evicted_keys")
     return Summary(info, samples, changes + evicted if is_counted and changes >= 0 else math.inf)
+
+
+def _pause(client: Client, info: Info) -> Info | None:
+    """Hold back writes, expiry and eviction, and return the server's final INFO, or None if there is none."""
+    pause = ("CLIENT", "PAUSE", PAUSE_SECONDS * 1000)
+    # A rewrite would change the size of the AOF.
+    preparation = [("SELECT", 0), ("CONFIG", "SET", "auto-aof-rewrite-percentage", 0)]
+    with contextlib.suppress(RedisError):
+        if versions.parse(info.version) >= (6, 2):
+            return Info.parse(client.execute_pipeline([*preparation, (*pause, "WRITE"), ("INFO",)])[-1])
+        # Redis 6.0 pauses all commands, and can evict keys between the last two.
+        if not health.can_evict(info) or not 0 < info.get_int("maxmemory") < 2 * info.get_int("used_memory"):
+            return Info.parse(client.execute_pipeline([*preparation, ("INFO",), pause])[-2])
+    return None
 
 
 def _take_samples(client: Client, info: Info) -> Iterator[Sample]:
@@ -102,7 +110,8 @@ def find_loss(before: Summary, client: Client) -> str:
     client.execute_command("SELECT", 0)
     # Read last, so that its counters cover the writes during the sampling.
     after = client.info("all")
-    loss = describe_loss(before, after, changed)
+    # The start guard starts a primary as a replica if another member has replaced it.
+    loss = describe_loss(before, after, changed) if after.is_primary else ""
     return loss and f"after a restart, {loss}"
 
 

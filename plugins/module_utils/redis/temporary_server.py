@@ -124,12 +124,15 @@ def run_server(directory: str, launch: Launch) -> typing.Iterator[Server]:
     if launch.is_sentinel:  # Sentinel accepts only a file.
         fs.write_text(os.path.join(directory, _SENTINEL_CONF), config, 0o600)
         command = [launch.program, _SENTINEL_CONF, "--sentinel"]
-    if launch.memory_bytes:
+    # The server is always killed, which systemd would otherwise log as a failure.
+    overrides = ["SuccessExitStatus=SIGKILL"]
+    if launch.memory_bytes and launch.user:  # Its unit may run no other program.
+        overrides.append(f"LimitDATA={launch.memory_bytes}")
+    elif launch.memory_bytes:
         command = ["prlimit", f"--data={launch.memory_bytes}", *command]
     # An earlier server of the same job may have left its socket.
     fs.unlink(os.path.join(directory, _SOCKET), missing_ok=True)
-    # The server is always killed, which systemd would otherwise log as a failure.
-    limits = launch.limits._replace(libraries=tuple(libraries), overrides=("SuccessExitStatus=SIGKILL",))
+    limits = launch.limits._replace(libraries=tuple(libraries), overrides=tuple(overrides))
     with sandbox.Process(command, directory, launch.user, config, limits) as process:
         yield Server(process)
 

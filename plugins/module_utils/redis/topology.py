@@ -200,6 +200,8 @@ class Decision:
     reason: Reason | Finding
     # The endpoint that the Sentinels report, whether settled or not.
     named: str | None = None
+    # Whether that primary is down while no replica could replace it, so that only its start settles the question.
+    awaits_start: bool = False
 
     @property
     def finding(self) -> Finding:
@@ -419,8 +421,10 @@ def _determine_primary_from_sentinels(deployment: Deployment, seen: View, monito
         return Decision(None, False, barred.as_warning(), primary)
     if not state.is_reachable:
         # This also applies before the Sentinels have noticed the failure.
-        problem = f"the primary {reported} of {name} is unreachable ({state.error}), and a failover is expected"
-        return Decision(None, False, Finding("SENTINEL_FAILOVER_PENDING", problem).as_warning(), primary)
+        awaits_start = not any(each.is_replica and (each.priority or each.is_loading) for each in seen.nodes.values())
+        outlook = "no replica can take over yet" if awaits_start else "a failover is expected"
+        problem = f"the primary {reported} of {name} is unreachable ({state.error}), and {outlook}"
+        return Decision(None, False, Finding("SENTINEL_FAILOVER_PENDING", problem).as_warning(), primary, awaits_start)
     return Decision(primary, True, Reason.NAMED_BY_SENTINELS, primary)
 
 
@@ -494,10 +498,15 @@ def _check_replica(hosts: Mapping[str, str], seen: View, replica: str, primary: 
 
 
 def wait_for_primary(
-    observe_view: Callable[[], View], deployment: Deployment, seconds: float = 30
+    observe_view: Callable[[], View], deployment: Deployment, seconds: float = 30, waits_for_start: bool = True
 ) -> tuple[View, Decision]:
     """Poll `observe_view()` for up to `seconds` until no failover is pending. Return the last state and Decision."""
-    seen = wait.until(observe_view, seconds, 0.5, lambda view: determine_primary(deployment, view).settled)
+
+    def is_done(view: View) -> bool:
+        decision = determine_primary(deployment, view)
+        return decision.settled or (decision.awaits_start and not waits_for_start)
+
+    seen = wait.until(observe_view, seconds, 0.5, is_done)
     return seen, determine_primary(deployment, seen)
 
 

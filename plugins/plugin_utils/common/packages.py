@@ -60,10 +60,10 @@ def install(action: Action, options: TaskData, task_vars: Variables) -> TaskData
     options = {"install_recommends": False, "lock_timeout": 0, **options}
     if wait_for_cloud_init(action, task_vars):
         options |= {"update_cache": True, "cache_valid_time": 0}
-    ansible_compat.add_task_environment(action, ENVIRONMENT)
-    result = _repeat_while_locked(
-        action, lambda: action.run_module("ansible.legacy.apt", options, task_vars), task_vars
-    )
+    with ansible_compat.add_task_environment(action, ENVIRONMENT):
+        result = _repeat_while_locked(
+            action, lambda: action.run_module("ansible.legacy.apt", options, task_vars), task_vars
+        )
     for start, known in FAILURES.items():
         if result.get("failed") and str(result.get("msg")).startswith(start):
             return {**result, "msg": str(replace(known, problem=result["msg"]))}

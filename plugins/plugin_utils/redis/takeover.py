@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
+
+import yaml
 
 from ...module_utils.host import secrets
 from ...module_utils.host.endpoint import has_address_overlap
@@ -19,6 +22,8 @@ from .tls import Observed, get_instance_report
 
 # {variable: value}. A value may be a dictionary of directives.
 Needed = dict[str, object]
+PLAIN = re.compile(r"[\w/]([\w ./-]*[\w/])?", re.ASCII)
+SINGLE_QUOTED = re.compile(r"[\w ./:,@+*()$-]*", re.ASCII)
 
 
 def find_changes_by_defaults(spec: Spec, deployments: Deployments, observed: Observed) -> list[Finding]:
@@ -94,31 +99,26 @@ def _list_sentinel_variables(
 
 
 def _refuse(kind: str, needed: Needed, alternative: str) -> Finding:
-    lines = "".join(_format_lines(needed, "  "))
-    hidden = f"Copy each {secrets.HIDDEN} value from its configuration file. " if secrets.HIDDEN in lines else ""
+    """Each variable is one line of YAML, with as few quotes as possible, because Ansible's output escapes both."""
+    variables = " and ".join(f"`{name}: {_format_value(value)}`" for name, value in needed.items())
+    hidden = f" Copy each {secrets.HIDDEN} value from its configuration file." if secrets.HIDDEN in variables else ""
     return Finding(
         "REDIS_DEFAULT_CHANGES_SERVER",
         f"the {kind} is in use, and Cistern's defaults would change settings that the inventory does not set",
-        f"To keep its present values, add these variables:\n{lines}{hidden}To change a value, set it to what you "
-        f"want, {alternative}",
+        f"To keep its present values, add {variables}.{hidden} To change a value, set it to what you want, "
+        f"{alternative}",
     )
 
 
-def _format_lines(values: Mapping[str, object], indent: str) -> Iterator[str]:
-    for name, value in values.items():
-        if isinstance(value, dict):
-            yield f"{indent}{name}:\n"
-            yield from _format_lines(value, indent + "  ")
-        else:
-            yield f"{indent}{quote_yaml(name)}: {_format_value(value)}\n"
-
-
 def _format_value(value: object) -> str:
-    """Return YAML for a value that a client of the server may have chosen."""
+    """Return YAML in flow style for a value that a client of the server may have chosen."""
+    if isinstance(value, dict):
+        return f"{{{', '.join(f'{_format_value(name)}: {_format_value(each)}' for name, each in value.items())}}}"
     if isinstance(value, list):
         return f"[{', '.join(map(_format_value, value))}]"
     if not isinstance(value, str):
         return json.dumps(value)
-    text = quote_yaml(value)
-    # YAML would read a plain `no` or `0600` as another type, and split a list item at a comma.
-    return f'"{text}"' if text == value else text
+    # YAML would read a plain `no` or `0600` as another type.
+    if PLAIN.fullmatch(value) and yaml.safe_load(value) == value:
+        return value
+    return f"'{value}'" if SINGLE_QUOTED.fullmatch(value) else quote_yaml(value)

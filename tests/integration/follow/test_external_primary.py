@@ -131,7 +131,7 @@ def test_proxy_and_sentinel_clients_can_write_before_the_deployment_is_provision
         # A Sentinel discovers the replicas only if it can log in.
         wait_for(lambda each=each: each.call("INFO", "sentinel")["master0"]["slaves"] == 1, 60)
     wait_for(lambda: deployment.find_server() is first, 60)
-    assert deployment.connect().incr("key:1") == 2
+    assert deployment.connect().incr("promoted") == 1
     assert_settled(deployment.converge())
 
 
@@ -157,7 +157,7 @@ def test_promotion_does_not_wait_for_a_background_save(network, source):
     assert first.call("INFO", "persistence")["rdb_bgsave_in_progress"] == 1
     assert first.call("INFO", "replication")["connected_slaves"] == 2
     assert [each.call("INFO", "sentinel")["sentinel_masters"] for each in deployment.sentinels] == [1, 1, 1]
-    assert first.call("INCRBY", "key:1", 1) == 2
+    assert first.call("INCRBY", "promoted", 1) == 1
 
 
 def test_new_machine_does_not_follow_while_the_promoted_members_are_stopped(network, source):
@@ -209,7 +209,10 @@ def test_local_data_needs_a_confirmation_and_is_kept(network, source, is_stopped
         ("MOVE key:1 9", "REDIS_SOURCE_TOO_LARGE"),
     ],
 )
-def test_refuses_an_unsuitable_source(network, source, command, code):
+def test_refuses_an_unsuitable_source(network, command, code):
+    source = start_server(network)
+    workload.write(source, databases=False)
+    source.call("SET", "key:1", 1)
     deployment = follow(network, source, redis_config={"maxmemory": "20mb", "databases": 2})
     source.call(*command.split())
     for attempt in (deployment.validate, deployment.configure):

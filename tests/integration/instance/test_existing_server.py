@@ -5,6 +5,7 @@ import re
 import pytest
 import workload
 import yaml
+from ansible_collections.cistern.core.plugins.plugin_utils.common.check import build_failure_result
 from local_deployment import Deployment, ManagedInstance, ManagedSentinel
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_replica, start_sentinels, start_server
@@ -39,7 +40,8 @@ def read_printed_variables(deployment):
     """Return the variables in each refusal, as an operator would paste them."""
     with raises(ModuleFailed, CODE) as failure:
         deployment.validate()
-    blocks = [re.findall(r"(?m)^  .*", each.remedy) for each in failure.value.result["errors"] if each.code == CODE]
+    printed = build_failure_result([each for each in failure.value.result["errors"] if each.code == CODE])
+    blocks = [re.findall("`(.*?)`", text) for texts in printed["validation_errors"].values() for text in texts]
     return [yaml.load("\n".join(lines), _Loader) for lines in blocks]  # noqa: S506 - a SafeLoader
 
 
@@ -53,7 +55,7 @@ def read_settings(server):
         pytest.param("", False, marks=pytest.mark.smoke),
         ("", True),
         ("notify-keyspace-events Ex\nmaxmemory 1gb\nmaxmemory-policy volatile-ttl\nappendonly yes\n", False),
-        ('databases 64\nappendfsync no\nslave-read-only no\nsyslog-ident "{{ 1 }} #, x"\ntimeout 7\n', False),
+        ('databases 64\nunixsocketperm 770\nslave-read-only no\nsyslog-ident "{{ 1 }} #, x"\ntimeout 7\n', False),
     ],
 )
 def test_printed_variables_keep_all_settings_and_data(network, lines, is_stopped):
@@ -74,7 +76,9 @@ def test_server_without_keys_gets_the_defaults_unless_it_has_clients(network):
     deployment, server = install_by_hand(network)
     with server.client().pubsub() as subscriber:
         subscriber.subscribe("events")
+        assert subscriber.get_message(timeout=30)
         assert read_printed_variables(deployment)
+        assert server.call("CLIENT KILL", "TYPE", "pubsub") == 1
     deployment.converge()
     assert server.get_config("maxmemory-policy") == "allkeys-lru"
 

@@ -3,8 +3,11 @@
 import time
 
 import pytest
+import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.redis import topology
+from ansible_collections.cistern.core.plugins.module_utils.redis.instance import observe
+from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_sentinel import SentinelDeployment
 from messages import Message, raises
@@ -106,3 +109,23 @@ def test_provisioning_changes_nothing_while_the_primary_is_down_and_sentinel_lac
             sentinel.service.start()
     assert [replica.service.pid for replica in replicas] == pids
     assert cache.wait_until_healthy().primary is primary
+
+
+@pytest.mark.parametrize("is_running", [False, True], ids=["stopped", "unsynchronized"])
+def test_run_expects_no_failover_while_no_replica_can_be_promoted(network, monkeypatch, is_running):
+    monkeypatch.setattr(observe.read_instance_state, "__defaults__", (3600,))
+    deployment = Deployment(network, 3, redis_mode="sentinel", redis_start_guard_timeout=3600).converge()
+    primary, *replicas = deployment.instances
+    expected = workload.write(primary)
+    workload.wait_for_content(replicas, expected)
+    for server in [*replicas, primary]:
+        server.service.stop()
+    if is_running:
+        replicas[0].service.start()
+    deployment.validate()
+    # The hosts of a run proceed in any order.
+    for server in reversed(deployment.instances):
+        server.configure(check=True)
+    deployment.converge()
+    workload.wait_for_content(deployment.instances, expected)
+    assert primary.is_primary()

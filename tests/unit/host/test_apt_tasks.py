@@ -56,3 +56,13 @@ def test_dead_source_has_a_code_and_a_remedy():
 def test_missing_package_points_to_universe():
     result, _calls = install([{"failed": True, "msg": "No package matching 'redis-server' is available"}])
     assert result["msg"] == Message("APT_PACKAGE_UNAVAILABLE", "redis-server", "universe")
+
+
+def test_only_apt_runs_with_systemd_offline():
+    """An inspection that follows in the same task would see every unit as stopped."""
+    action, seen = mock.Mock(_task=mock.Mock(environment=[{"http_proxy": "proxy"}])), []
+    action.run_shell.return_value = {"rc": 1}
+    action.run_module.side_effect = lambda *_args: seen.extend(action._task.environment) or {}
+    packages.install(action, {"name": "python3-redis"}, {})
+    assert seen == [{"http_proxy": "proxy"}, packages.ENVIRONMENT]
+    assert action._task.environment == [{"http_proxy": "proxy"}]

@@ -25,9 +25,9 @@ def refuse_unreachable_maxclients(spec: InstanceSpec, state: InstanceState) -> N
     """Raise ValueAdjusted if the server would lower maxclients to fit the limit on open files."""
     wanted = state.wanted.get("maxclients") or configuration.get_directive_value(spec.conf_text, "maxclients", "0")
     needed = int(wanted) + RESERVED_DESCRIPTORS
-    if spec.force_restart or needed <= state.open_files_limit:
+    if spec.force_restart:
         return
-    limits = {"systemd's own hard limit": state.highest_open_files_limit}
+    limits = {"systemd's own hard limit": state.highest_open_files_limit} if needed > state.open_files_limit else {}
     # Cistern's drop-in asks for enough, so a lower limit is that of a later drop-in.
     if not state.unit.needs_daemon_reload and not any(
         file.needs_restart and files.list_differences(file, state.files.get(file.path)) for file in spec.files

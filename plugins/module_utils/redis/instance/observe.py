@@ -457,6 +457,11 @@ def _add_cluster_node(
     )
 
 
+def _has_role(state: InstanceState) -> bool:
+    """A member that Cistern has configured keeps its role while its primary is down. A new one must wait for it."""
+    return state.replicaof is not None
+
+
 def _add_other_members(
     spec: InstanceSpec, deployment: Deployment, state: InstanceState, client: Client | None, seconds: float
 ) -> InstanceState:
@@ -472,5 +477,5 @@ def _add_other_members(
         own = topology.read_node_state(client) if client else None
         return topology.query_deployment_state(deployment, state.passwords, spec.sentinel_passwords, own)
 
-    view, decision = topology.wait_for_primary(query_members, deployment, seconds)
+    view, decision = topology.wait_for_primary(query_members, deployment, seconds, not _has_role(state))
     return replace(state, replication=own, view=view, decision=decision)

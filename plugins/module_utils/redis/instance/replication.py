@@ -6,7 +6,7 @@ from collections.abc import Container
 
 from ...host.errors import Refused
 from ...host.findings import Finding
-from ..topology import Reason
+from ..topology import Reason, map_other_endpoints
 from .spec import InstanceSpec
 from .state import InstanceState
 
@@ -26,6 +26,9 @@ def select_primary_to_replicate(spec: InstanceSpec, state: InstanceState) -> str
     if not decision.settled:
         if not is_running and decision.named == me:
             # No failover has happened, and the Sentinels are waiting for this instance. Start it as configured.
+            return None
+        follows = map_other_endpoints(deployment.nodes).get(state.replicaof or "", state.replicaof)
+        if decision.awaits_start and follows == decision.named:
             return None
         cause = decision.finding
         raise Refused(Finding(cause.code, cause.text, "Nothing was changed on this host; rerun once this is resolved."))

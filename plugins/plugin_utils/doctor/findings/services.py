@@ -122,6 +122,16 @@ def _check_unit_state(case: Diagnosis, host: str, server: Server, state: Service
         if part is Part.CITUS and fix != start:
             evidence = {**evidence, "recovery": f"If the run cannot reach a node, correct the cause and run: {start}"}
         yield case.make_finding(f"{part.name}_FAILED", host, f"{server.unit} has failed.", evidence, fix)
+    elif unit.sub == "start-pre" and part is Part.REDIS:
+        named = "this host" if case.get_instance(host).mode.has_slots else "the missing members"
+        recovery = (
+            "The start guard is waiting for the members that its log names. Start them. To give up their data instead, "
+            f"run cistern.core.redis with cistern_confirm set to {named}."
+        )
+        fix = f"journalctl --unit {quoted} --lines 20"
+        yield case.make_finding(
+            "REDIS_STOPPED", host, f"{server.unit} is starting.", {**evidence, "recovery": recovery}, fix
+        )
     elif unit.active not in ("active", "reloading"):
         text = {"activating": "is starting", "deactivating": "is stopping"}.get(unit.active, "is stopped")
         yield case.make_finding(f"{part.name}_STOPPED", host, f"{server.unit} {text}.", evidence, start)

@@ -90,6 +90,10 @@ restarts_when_maxclients_exceeds_open_file_limit_by_one:
     - [FILE_WRITE, /etc/redis/redis.conf]
     - [UNIT_RESTART, redis-server.service, [maxclients, 10000, 65504]]
 
+refuses_maxclients_that_a_later_drop_in_would_lower_at_the_next_start:
+  state: {unit: {open_files_limit: 4096}}
+  refused: [REDIS_MAXCLIENTS_TOO_HIGH, 10000, 4096, 4064]
+
 resumes_command_rename_interrupted_before_restart:
   state: {wanted: {rename-command: get set}, on_disk: {rename-command: get set}}
   steps:
