@@ -5,6 +5,7 @@ changed:
     `REDIS_DEFAULT_CHANGES_SERVER`, and prints the variables to set. It also stops if deleting `maxmemory-policy` would make a store evict keys.
     If 1.0.0 has taken over a server without adoption, check that its `maxmemory` and `maxmemory-policy` are what you need.
 security:
+  - Starting `nftables.service` no longer removes the firewall's rules until the next run.
   - >-
     Deleting an entry from `redis_users` removes that user. This applies to entries that exist in the first run of this release. Remove users whose
     entries you deleted earlier, which runs report as `ACL_USER_UNDECLARED`, with `state: absent`.

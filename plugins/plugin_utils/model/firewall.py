@@ -19,12 +19,14 @@ from ..firewall.spec import CITUS, MONITORING, SENTINEL, FirewallCheck, format_r
 from ..host import opt_in
 from ..redis.result import read_scope
 from .base import Model, build_file_spec
+from .nftables import describe_reload_hook
 
 PROGRAM = "/usr/local/lib/cistern/firewall.py"
 RULES = "/etc/cistern/firewall.nft"
 CONFIRMED_RULES = "/var/lib/cistern/firewall.nft"
 UNIT = "cistern-firewall.service"
-REMOVAL = Removal([UNIT], [PROGRAM, RULES, CONFIRMED_RULES, FIREWALL])
+HOOK = describe_reload_hook(UNIT)
+REMOVAL = Removal([UNIT], [PROGRAM, RULES, CONFIRMED_RULES, FIREWALL, HOOK.path])
 # Any of these registers may contain the facts of the machine.
 OBSERVATIONS = (Register.FIREWALL_OBSERVED, Register.OBSERVED, Register.REDIS_OBSERVED, Register.CITUS_OBSERVED)
 
@@ -111,12 +113,15 @@ class Firewall(Model):
             absent=not self.ports,
         )
         if not self.ports:
-            files = [build_file_spec(path, absent=True) for path in (PROGRAM, FIREWALL, RULES, CONFIRMED_RULES)]
+            files = [
+                build_file_spec(path, absent=True) for path in (PROGRAM, FIREWALL, RULES, CONFIRMED_RULES, HOOK.path)
+            ]
             return UnitsSpec(files, units=[unit], requires_packages=True)
         files = [
             *(build_file_spec(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
             *(build_file_spec(path, source=path[1:]) for path in (PROGRAM, FIREWALL)),
             build_file_spec(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
+            HOOK,
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.
         on_blocked_clients = read_settings(self.variables).on_blocked_clients

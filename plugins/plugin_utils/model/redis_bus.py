@@ -17,6 +17,7 @@ from ..common.rendering import FileTemplate
 from ..common.results import Register
 from ..redis import cluster_bus
 from .base import build_file_spec
+from .nftables import describe_reload_hook
 from .redis_instance import RedisInstance
 
 # No host name can collide with this, because quote() escapes the plus sign.
@@ -54,7 +55,7 @@ class Bus(RedisInstance):
 
     def describe_removal(self) -> UnitsSpec:
         paths = [self.rules_path, f"{self.observed_directory}/*.nft", self.unit_path]
-        return UnitsSpec([], removals=[Removal([self.bus_unit], paths)])
+        return UnitsSpec([], removals=[Removal([self.bus_unit], [*paths, describe_reload_hook(self.bus_unit).path])])
 
     def describe_declared_rules(self) -> UnitsSpec:
         """Return the state that the inventory alone determines, which the inspection compares."""
@@ -75,6 +76,7 @@ class Bus(RedisInstance):
         files = [
             build_file_spec(self.rules_path, template="etc/cistern/cluster-bus/redis.nft.j2", vars=rules),
             build_file_spec(self.unit_path, template="etc/systemd/system/cistern-cluster-bus.service.j2", vars=service),
+            describe_reload_hook(self.bus_unit),
             # While this file exists, each run checks whether those nodes are still in the cluster.
             self._describe_observed(UNDECLARED, []),
         ]

@@ -82,8 +82,9 @@ def test_one_run_closes_the_bus_without_a_restart_and_admits_a_member_with_anoth
 
 
 def test_rules_return_after_nftables_has_flushed_them(run, hosts):
-    hosts[0].run("systemctl start nftables && systemctl reload nftables")
-    wait_for(lambda: not is_bus_open(hosts[0]))
+    for operation in ("start", "reload"):
+        hosts[0].run(f"systemctl {operation} nftables")
+        wait_for(lambda: not is_bus_open(hosts[0]))
     hosts[0].run("nft flush ruleset")
     assert is_bus_open(hosts[0])
     run("--limit", "h1")

@@ -98,6 +98,8 @@ def test_firewall_change_that_would_block_a_connected_client_requires_confirmati
 @pytest.mark.usefixtures("unconfirmed_node")
 def test_firewall_rules_survive_nftables_restarts_and_a_reboot(node, spare):
     faults.run_on_host(node, "printf 'flush ruleset\\ntable inet unrelated {}\\n' > /etc/nftables.conf")
+    faults.run_on_host(node, "systemctl start nftables")
+    wait_for(lambda: open_ports(spare, node) == [])
     for operation in ("restart", "reload", "stop", "start"):
         faults.run_on_host(node, f"systemctl {operation} nftables")
     assert "unrelated" in faults.run_on_host(node, "nft list tables")

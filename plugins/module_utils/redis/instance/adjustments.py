@@ -39,7 +39,7 @@ def refuse_unreachable_maxclients(spec: InstanceSpec, state: InstanceState) -> N
                 Finding(
                     "REDIS_MAXCLIENTS_TOO_HIGH",
                     f"maxclients is {wanted}, which needs {needed} open files, but {source} allows {limit}",
-                    f"Set maxclients to at most {limit - RESERVED_DESCRIPTORS} in redis_config, or raise that limit",
+                    f"Set maxclients in the inventory to at most {limit - RESERVED_DESCRIPTORS}, or raise that limit",
                 )
             )
 

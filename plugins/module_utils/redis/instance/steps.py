@@ -361,7 +361,7 @@ class RestoreDefaultRules(InstanceStep):
     rules: list[str]
 
     def describe(self) -> str:
-        return f"restore the permissions of the default user, which also replays the AOF: {' '.join(self.rules)}"
+        return f"restore the permissions of the default user: {' '.join(self.rules)}"
 
     def apply(self, target: Instance) -> None:
         if not target.spec.default_user:
