@@ -26,7 +26,7 @@ RULES = "/etc/cistern/firewall.nft"
 CONFIRMED_RULES = "/var/lib/cistern/firewall.nft"
 UNIT = "cistern-firewall.service"
 HOOK = describe_reload_hook(UNIT)
-REMOVAL = Removal([UNIT], [PROGRAM, RULES, CONFIRMED_RULES, FIREWALL, HOOK.path])
+REMOVAL = Removal([UNIT], [PROGRAM, RULES, CONFIRMED_RULES, HOOK.path, FIREWALL])
 # Any of these registers may contain the facts of the machine.
 OBSERVATIONS = (Register.FIREWALL_OBSERVED, Register.OBSERVED, Register.REDIS_OBSERVED, Register.CITUS_OBSERVED)
 
@@ -113,15 +113,13 @@ class Firewall(Model):
             absent=not self.ports,
         )
         if not self.ports:
-            files = [
-                build_file_spec(path, absent=True) for path in (PROGRAM, FIREWALL, RULES, CONFIRMED_RULES, HOOK.path)
-            ]
+            files = [build_file_spec(path, absent=True) for path in REMOVAL.paths]
             return UnitsSpec(files, units=[unit], requires_packages=True)
         files = [
             *(build_file_spec(path, "0755") for path in ("/etc/cistern", "/usr/local/lib/cistern")),
             *(build_file_spec(path, source=path[1:]) for path in (PROGRAM, FIREWALL)),
-            build_file_spec(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
             HOOK,
+            build_file_spec(RULES, template=f"{RULES[1:]}.j2", vars={"ports": self.ports}),
         ]
         # Checks the syntax of the new rules, and that they admit the connected clients.
         on_blocked_clients = read_settings(self.variables).on_blocked_clients

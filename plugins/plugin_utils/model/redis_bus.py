@@ -54,8 +54,9 @@ class Bus(RedisInstance):
         return {each.host: each.address for each in self.deployment.leaving}
 
     def describe_removal(self) -> UnitsSpec:
-        paths = [self.rules_path, f"{self.observed_directory}/*.nft", self.unit_path]
-        return UnitsSpec([], removals=[Removal([self.bus_unit], [*paths, describe_reload_hook(self.bus_unit).path])])
+        hook = describe_reload_hook(self.bus_unit)
+        paths = [self.rules_path, f"{self.observed_directory}/*.nft", hook.path, self.unit_path]
+        return UnitsSpec([], removals=[Removal([self.bus_unit], paths)])
 
     def describe_declared_rules(self) -> UnitsSpec:
         """Return the state that the inventory alone determines, which the inspection compares."""
