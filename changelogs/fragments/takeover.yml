@@ -1,5 +1,5 @@
 ---
-bugfixes:
+fixed:
   - >-
     Redis switchovers, rolling restarts, reboots, removals, slot moves and promotions no longer give keys to a server whose clock differs from the
     primary's by more than 5 seconds (``REDIS_CLOCK_DIFFERS``). A clock that was ahead deleted keys before they expired.
@@ -9,7 +9,7 @@ bugfixes:
   - >-
     The start guard also protects a replica whose AOF has fewer than 100 keys, and logs ``REDIS_START_UNVERIFIED`` if it cannot tell whether a
     replica has newer data than the starting primary.
-minor_changes:
+changed:
   - >-
     After a power failure, a Redis store (persistence, and no ``allkeys-*`` eviction) waits up to 10 minutes for a member that may have newer data,
     and a run does not start its primary without that member. ``redis_start_guard_timeout`` now defaults to -1, which selects this; a value in the

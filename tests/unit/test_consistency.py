@@ -426,3 +426,11 @@ def test_benchmarks_use_no_subnet_of_an_inventory():
     paths = [*ROOT.glob("inventories/lab*/hosts.yml"), *ROOT.glob("molecule/*/*.yml")]
     assert subnets
     assert [path for path in paths for subnet in subnets if f"{subnet}.0/24" in path.read_text()] == []
+
+
+def test_changelog_fragments_use_only_the_configured_sections():
+    """The changelog would silently omit any other section."""
+    config = yaml.safe_load((ROOT / "changelogs/config.yaml").read_text())
+    known = {config["prelude_section_name"], config["trivial_section_name"], *dict(config["sections"])}
+    used = {name for path in ROOT.glob("changelogs/fragments/*.yml") for name in yaml.safe_load(path.read_text())}
+    assert used <= known

@@ -75,7 +75,7 @@ def compare(settings: Settings, aof: Aof, log: str, limit: float) -> Comparison:
     may_be_later = is_later or is_copied_in or min(created + 1, status.st_mtime) > last_write
     snapshot = [Segment(dump, 0, status.st_size)]
 
-    def judge() -> Verdict:
+    def evaluate() -> Verdict:
         if is_final and last_change <= logged and not (aof.defects or aof.is_cut):
             return Verdict.SAME
         if not is_copied_in and _is_base_later(settings, aof, log, created, status.st_mtime):
@@ -94,7 +94,7 @@ def compare(settings: Settings, aof: Aof, log: str, limit: float) -> Comparison:
         return Verdict.EXPLAINED if is_explained else Verdict.HAS_OTHER_WRITES
 
     with contextlib.suppress(OSError, RedisError, ConfigRejected, temporary_server.Exited, sandbox.Unavailable):
-        return Comparison(judge(), created, is_later, may_be_later)
+        return Comparison(evaluate(), created, is_later, may_be_later)
     return Comparison(Verdict.UNKNOWN, created, is_later, may_be_later)
 
 

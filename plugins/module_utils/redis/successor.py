@@ -131,7 +131,7 @@ def find_disk_obstacle(host: str, limits: WriteLimits) -> Iterator[Risk]:
 def find_clock_obstacle(
     host: str, clock: clocks.Offset | None, others: Mapping[str, clocks.Offset | None], has_primary: bool = True
 ) -> Iterator[Risk]:
-    """Yield the risk of letting `host` judge the expiry of keys. `others` has the clock of their primary, by name.
+    """Yield the risk of letting `host` decide when keys expire. `others` has the clock of their primary, by name.
 
     If that primary is down, `others` has the remaining members, and the observer's clock counts as one more. A tie
     counts against the clock that is ahead, because only that one deletes keys.

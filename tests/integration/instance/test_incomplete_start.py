@@ -1,4 +1,4 @@
-"""A start is judged by the data that came back."""
+"""A run verifies that a server has started with all of its data."""
 
 import contextlib
 import shutil

@@ -1,4 +1,4 @@
-"""Judge a start by the data that came back."""
+"""Verify that a server has started with all of its data."""
 
 from __future__ import annotations
 
