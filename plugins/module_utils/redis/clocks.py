@@ -1,4 +1,4 @@
-"""Compare the clocks of servers. Redis stores and replicates expiry as a Unix time, which a primary compares with its clock."""
+"""Compare the clocks of servers. Redis replicates expiry as a Unix time, which a primary compares with its clock."""
 
 from __future__ import annotations
 

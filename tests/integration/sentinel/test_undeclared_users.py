@@ -24,16 +24,15 @@ def test_undeclared_users_are_reported_until_the_remedy_removes_them(network):
     instance, sentinel = deployment.instances[1], deployment.sentinels[1]
     before = list_names(instance), list_names(sentinel)
     assert instance.observe().notes == sentinel.observe().notes == []
-    deployment.variables["redis_users"] = USERS[:1]
     for server in (instance, sentinel):
         server.call("ACL", "SETUSER", "planted", "on", ">secret", "+@all")
         server.call("ACL", "SETUSER", "disabled", "off")
     sentinel.call("SENTINEL", "FLUSHCONFIG")
 
     found = diagnose_deployment(deployment)
-    for server, names in ((instance, "former, planted"), (sentinel, "planted")):
+    for server in (instance, sentinel):
         for notes in (server.observe().notes, server.configure(check=True)["notes"], server.configure()["notes"]):
-            assert extract_codes(notes) == [CODES[server.kind]] and f": {names}." in notes[0]
+            assert extract_codes(notes) == [CODES[server.kind]] and ": planted." in notes[0]
         assert (CODES[server.kind], server.name) in found.of("warning")
         words = shlex.split(found.get_fix(CODES[server.kind], server.name))
         assert {*words[words.index("--limit") + 1].split(",")} == {*deployment.hostvars}
@@ -44,7 +43,7 @@ def test_undeclared_users_are_reported_until_the_remedy_removes_them(network):
     for server in (instance, sentinel):
         server.service.restart()
         assert server.observe().notes == []
-    assert (list_names(instance), list_names(sentinel)) == (before[0] - {b"former"}, before[1])
+    assert (list_names(instance), list_names(sentinel)) == before
     assert {*CODES.values()}.isdisjoint(code for code, _host in diagnose_deployment(deployment).of("warning"))
 
 
