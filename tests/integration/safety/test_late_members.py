@@ -146,7 +146,7 @@ def test_primary_reports_that_it_cannot_compare_aofs_and_the_replica_keeps_its_o
     workload.wait_for_content([replica], older := workload.write(primary))
     aof = max(primary.data_directory.rglob("*.aof"))
     size = aof.stat().st_size
-    workload.wait_for_content([replica], newer := workload.write(primary, 5, prefix="late", functions=False))
+    workload.wait_for_content([replica], newer := workload.write(primary, 5, prefix="late"))
     for each in store.instances:
         each.service.kill(power_loss=True)
     # The disk had not received the last writes.
