@@ -221,7 +221,7 @@ class TestChangeThatNeedsRestarts:
             assert "sentinel-" not in sentinel.run("ls /usr/local/lib/cistern")
 
 
-def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook, cache, sessions):
+def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook, cache, sessions, wait_until_healthy):
     pids, primary = read_pids(cache), find_primary(cache)
     configured = primary.redis().config_get("slowlog-log-slower-than")
     for instance in cache.values():
@@ -242,8 +242,10 @@ def test_broken_deployment_does_not_block_changes_to_another_deployment(playbook
         run = playbook.run({"cistern_target": "cache", "redis_switchover_to": target.name}, name="redis_switchover")
         assert run.changed == 1 and find_primary(cache) is target
     finally:
+        # The primary waits for its replicas, so all start at once.
         for instance in sessions.values():
-            instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start {instance.unit}")
+            instance.run(f"systemctl unmask --runtime {instance.unit}; systemctl start --no-block {instance.unit}")
+        wait_until_healthy()
         sentinel.execute_command("SENTINEL", "SET", MONITORS[1], "parallel-syncs", 1)
 
 
