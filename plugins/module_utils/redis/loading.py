@@ -239,9 +239,9 @@ def _describe_snapshot(dump: str, found: Comparison) -> str:
 
 def _describe_ignored_snapshot(settings: Settings, found: Comparison, unit: str) -> Survey:
     dump = data_files.get_path(settings, "dbfilename")
-    verb = "may have" if found.verdict is Verdict.UNKNOWN else "has"
+    claim = "may have" if found.verdict is Verdict.UNKNOWN else "has"
     survey = Survey(
-        Finding("REDIS_DATA_IGNORED", f"{dump} {verb} other data than the AOF, but Redis would load only the AOF"),
+        Finding("REDIS_DATA_IGNORED", f"{dump} {claim} other data than the AOF, but Redis would load only the AOF"),
         loss=f"{_describe_snapshot(dump, found)} A confirmed run uses the AOF, which gives up the snapshot's data.",
         is_ambiguous=True,
     )

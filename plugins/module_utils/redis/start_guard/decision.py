@@ -191,9 +191,9 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
     if not newest:
         return _decide_start_as_primary(situation, followers)
     is_certain = data_sets.source_has_all_writes_of_copy(followers[newest], situation.data)
-    verb = "has" if is_certain else "seems to have"
+    claim = "has" if is_certain else "seems to have"
     reason = (
-        f"The replica {newest} {verb} newer data ({followers[newest]}) than the files on this host ({situation.data})."
+        f"The replica {newest} {claim} newer data ({followers[newest]}) than the files on this host ({situation.data})."
     )
     [replica] = [peer for peer in situation.peers if peer.host == newest]
     decision = _decide_whether_to_wait_for_failover(situation, replica, reason)
