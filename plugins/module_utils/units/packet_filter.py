@@ -17,7 +17,7 @@ def find_open_bus(spec: UnitsSpec) -> list[Finding]:
     if not spec.bus_table:
         return []
     if not fs.exists(NFT):
-        cause, remedy = "nftables could not be installed", "Run `apt-get install nftables` on the host, and rerun"
+        cause, remedy = "nftables is not installed", "Run `apt-get install nftables` on the host, and rerun"
     elif spec.only_if_exists and not fs.exists(spec.only_if_exists):
         cause = "the source address of a member is not known yet, and rules could lock it out"
         remedy = "Run cistern.core.redis without --limit while all nodes are up"

@@ -32,7 +32,11 @@ def hosts(inventory):
 @pytest.fixture(scope="module")
 def run(tmp_path_factory, inventory):
     project = Project(tmp_path_factory.mktemp("cluster_bus"), inventory, {})
-    return lambda *options, **variables: project.run([{**PLAY, "vars": VARIABLES | variables}], *options)
+
+    def run_play(*options, fails=False, **variables):
+        return project.run([{**PLAY, "vars": VARIABLES | variables}], *options, fails=fails)
+
+    return run_play
 
 
 def is_bus_open(host):
@@ -65,6 +69,17 @@ def other_source_address(hosts):
 def test_disabled_firewall_leaves_the_bus_open_with_a_warning(run, hosts):
     assert Message("CLUSTER_BUS_UNPROTECTED") in extract_messages(run(cistern_firewall=False))
     assert all(map(is_bus_open, hosts))
+
+
+def test_run_fails_if_nftables_cannot_be_installed(run, hosts):
+    pin = "/etc/apt/preferences.d/no-nftables"
+    hosts[0].run(f"dpkg --remove nftables; printf 'Package: nftables\\nPin: version *\\nPin-Priority: -1\\n' > {pin}")
+    try:
+        assert Message("CLUSTER_BUS_UNPROTECTED", "cannot install") in extract_messages(
+            run("--limit", "h1", fails=True)
+        )
+    finally:
+        hosts[0].run(f"rm {pin}")
 
 
 def test_first_rules_wait_until_all_members_are_in_the_run(run, hosts):
