@@ -22,13 +22,15 @@ def format_drop_in_path(package: str) -> str:
 
 
 def format_block_command(packages: Iterable[str]) -> str:
-    """Return the shell command that blocks the units of these server packages, unless they are enabled already."""
+    """Return the shell command that blocks the units of these server packages, unless they are in use already."""
     commands = []
     for package in packages:
         path = format_drop_in_path(package)
         lines = f"echo '{HEADER}'; echo '[Unit]'; echo 'ConditionPathExists=!{path}'"
         write = f"mkdir -p -m 755 {os.path.dirname(path)} && ({lines}) > {path} && chmod 644 {path} && sync {path}"
-        commands.append(f"(systemctl --quiet is-enabled {package}.service 2>/dev/null || ({write}))")
+        # A package that was removed without a purge leaves its unit enabled.
+        is_in_use = f"{_format_installed_test(package)} && systemctl --quiet is-enabled {package}.service 2>/dev/null"
+        commands.append(f"({is_in_use} || ({write}))")
     return " && ".join(commands) or "true"
 
 
@@ -37,7 +39,11 @@ def format_release_command(packages: Iterable[str]) -> str:
     commands = []
     for package in packages:
         path = format_drop_in_path(package)
-        is_due = f"test -e {path} && dpkg-query --status {package} 2>/dev/null | grep -q '^Status: .* installed'"
+        is_due = f"test -e {path} && {_format_installed_test(package)}"
         remove = f"rm {path} && rmdir --ignore-fail-on-non-empty {os.path.dirname(path)}"
         commands.append(f"if {is_due}; then systemctl --quiet disable {package}.service && {remove}; fi")
     return " && ".join(commands) or "true"
+
+
+def _format_installed_test(package: str) -> str:
+    return f"dpkg-query --status {package} 2>/dev/null | grep -q '^Status: .* installed'"

@@ -44,15 +44,25 @@ def test_restart_without_persistence_keeps_the_keys_and_leaves_no_snapshot(insta
     assert not (instance.data_directory / "dump.rdb").exists()
 
 
+def test_restart_without_persistence_keeps_the_functions_of_a_server_without_keys(instance, reconfigure):
+    reconfigure({"save": ""})
+    workload.write(instance, 1)
+    instance.call("FLUSHALL")
+    libraries = instance.call("FUNCTION", "LIST")
+    reconfigure({"save": "", "databases": 20})
+    assert libraries and instance.call("FUNCTION", "LIST") == libraries
+
+
 @pytest.mark.smoke
-def test_data_directory_can_be_changed_only_while_redis_has_no_keys(instance, reconfigure):
+def test_data_directory_can_be_changed_only_while_redis_has_no_keys_or_functions(instance, reconfigure):
     target, link = instance.host.make_directory("/srv"), instance.host.path("/link")
     link.symlink_to(target)
     instance.variables["redis_data_dir"] = f"{link}/data/"
-    workload.write(instance, 1, functions=False)
-    with raises(ModuleFailed, "REDIS_DATA_PATH_CHANGED", "redis_data_dir", target / "data"):
-        reconfigure({})
-    instance.call("FLUSHALL")
+    workload.write(instance, 1)
+    for command in (["FLUSHALL"], ["FUNCTION", "FLUSH"]):
+        with raises(ModuleFailed, "REDIS_DATA_PATH_CHANGED", "redis_data_dir", target / "data"):
+            reconfigure({})
+        instance.call(*command)
     reconfigure({})
     assert instance.get_config("dir") == str(target / "data") and reconfigure({}) == []
 

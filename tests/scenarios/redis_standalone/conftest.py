@@ -16,6 +16,7 @@ def delete_keys(all_instances):
     for instance in all_instances.values():
         if instance.redis().role()[0] == "master":
             instance.redis().flushall()
+            instance.redis().function_flush()
 
 
 @pytest.fixture(scope="session")

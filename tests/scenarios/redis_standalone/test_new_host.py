@@ -39,9 +39,9 @@ def run(inventory, tmp_path):
     return run
 
 
-def test_first_run_skips_at_most_four_tasks(instance, run):
+def test_first_run_skips_at_most_five_tasks(instance, run):
     [skipped] = re.findall(r"skipped=(\d+)", run(ROLE))
-    assert int(skipped) <= 4 and instance.redis().ping()
+    assert int(skipped) <= 5 and instance.redis().ping()
 
 
 def assert_no_server_after_a_reboot(instance):

@@ -340,6 +340,7 @@ def _add_running_server(spec: InstanceSpec, state: InstanceState, link: Link) ->
         open_files_limit=systemd.read_open_files_limit(state.unit.pid),
         immutable=temporary_server.find_immutable_directives(spec.conf_text, uncertain) if can_ask else [],
         keys=info.keys,
+        functions=info.get_int("number_of_functions", 0),
         databases=list(info.keyspace),
         memory_bytes=info.get_int("used_memory") - info.get_int("mem_not_counted_for_evict", 0),
         clients=info.get_int("connected_clients"),

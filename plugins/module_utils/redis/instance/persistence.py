@@ -204,7 +204,7 @@ def make_safety_copy(state: InstanceState, client: Client | None, has_confirmed_
     mismatch = "unexpected-aof" if settings.get("appendonly") == "yes" else "missing-aof"
     label = "confirmed" if has_confirmed_risks else "other-snapshot" if state.survey.is_ambiguous else mismatch
     # After an incomplete start, the files have more than a new snapshot would.
-    if not client or not state.keys or state.loss:
+    if not client or not (state.keys or state.functions) or state.loss:
         return data_files.make_safety_copy(settings, label)
     with discard_temporary_snapshot(settings):
         runtime.save_snapshot(client)

@@ -217,7 +217,8 @@ def _plan_restart(spec: InstanceSpec, state: InstanceState, running: Settings, c
         return [steps.SwitchOver(spec.deployment), steps.Restart(spec.unit, reasons)]
     is_primary = not state.replication or state.replication.is_primary
     can_resync = not is_primary and not (state.view and any(each.is_cut_off for each in state.view.nodes.values()))
-    save_first = not can_resync and bool(state.keys) and running["save"] == "" and running[APPEND_ONLY] == "no"
+    has_data = bool(state.keys or state.functions)
+    save_first = not can_resync and has_data and running["save"] == "" and running[APPEND_ONLY] == "no"
     return [steps.Restart(spec.unit, reasons, save_first)]
 
 

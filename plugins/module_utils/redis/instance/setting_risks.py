@@ -65,14 +65,17 @@ def find_risks_of_new_settings(spec: InstanceSpec, state: InstanceState) -> Iter
             "contains data files with keys, which the running server could overwrite.",
             f"To load them, run `systemctl stop {spec.unit}` and rerun. Otherwise move those files away.",
         )
-    if not data or not (state.keys if state.running else data.has_data):
+    if not data or not (state.keys or state.functions if state.running else data.has_data):
         return
-    amount = f"{state.keys} keys" if state.running else data_files.describe_data_size(data)
+    amount = f"{state.keys} keys" if state.keys else f"{state.functions} functions"
+    amount = amount if state.running else data_files.describe_data_size(data)
     change = _Change(
         spec, state, data, f"{spec.host} ({amount})", state.current, get_settings_after_change(spec, state)
     )
+    yield from _find_risks_of_data_path_change(change)
+    if state.running and not state.keys:
+        return
     for assess in (
-        _find_risks_of_data_path_change,
         _find_risks_of_keyspace_change,
         _find_risks_of_unloading_modules,
         _find_risks_of_maxmemory_change,

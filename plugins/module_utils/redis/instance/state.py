@@ -57,6 +57,7 @@ class InstanceState:
     open_files_limit: int = 0
     highest_open_files_limit: int = 0
     keys: int = 0
+    functions: int = 0
     databases: list[int] = field(default_factory=list)
     # The status fields of INFO persistence that report a failure.
     persistence_errors: dict[str, str] = field(default_factory=dict)
