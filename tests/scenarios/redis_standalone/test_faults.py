@@ -95,14 +95,15 @@ def test_configuration_is_rolled_back_when_the_restart_fails(instance, playbook,
     selected = {instance.name: instance}
     expected = replace_data(instance)
     unit = instance.run(f"systemctl cat {instance.unit}")
-    change = {"unixsocket": "/var/lib/redis/taken.sock", "maxclients": 15000}
+    backlog = read_config_values(selected, "tcp-backlog")
+    change = {"unixsocket": "/var/lib/redis/taken.sock", "tcp-backlog": 300}
     instance.run(f"mkdir -p {change['unixsocket']}")  # Redis cannot replace a directory with its socket.
     # The log's directory changes the unit.
     options = override([instance.name], {"redis_host_config": change, "redis_log_file": "/srv/rollback/server.log"})
     run = playbook.run({}, [*options, "--limit", instance.name], fails=True)
     assert Message("REDIS_CONFIG_ROLLED_BACK", instance.conf) in run.messages and "Unix socket" in run.output
     workload.assert_content(instance, expected)
-    assert read_config_values(selected, "maxclients") == {"10000"}
+    assert read_config_values(selected, "tcp-backlog") == backlog
     assert instance.run(f"systemctl cat {instance.unit}") == unit
 
 
