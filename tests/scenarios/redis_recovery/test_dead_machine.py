@@ -142,7 +142,11 @@ def test_dead_primaries_are_removed(playbook, all_instances):
 
 def test_machine_is_replaced_at_a_new_address(replaced, data):
     replaced.run(options=["--inventory", str(Path(replaced.inventory).with_name("replacing.yml"))])
-    assert_complete(instances.read_instances(replaced.inventory), data)
+    hosts = instances.read_instances(replaced.inventory)
+    assert_complete(hosts, data)
+    # Without the dead hosts in the inventory, each Cluster node closes its bus to their address.
+    assert replaced.run().changed == len(select(hosts, "feed"))
+    assert "10.213.44.13" not in hosts["feed1a"].run("nft list ruleset")
     assert not replaced.run().changed
 
 
