@@ -100,6 +100,7 @@ nav:
           - recovery/disaster-recovery.md
       - Applications:
           - applications/app-env.md
+          - applications/migrations.md
           - applications/compatibility.md
           - applications/cache.md
           - applications/cache-warm.md

@@ -1,12 +1,11 @@
-"""Create missing database tables. Run `migrate.py chat.sql` in the directory that contains `.env`."""
+"""Create missing database tables. Run `migrate.py chat.sql` with the owner's DATABASE_URL in the environment."""
 
+import os
 import re
 import sys
 from pathlib import Path
 
 import psycopg
-
-from app.settings import Settings
 
 MISSING = "SELECT count(*) FROM unnest(%s::text[]) AS name WHERE to_regclass(name) IS NULL"
 INACCESSIBLE = """SELECT format('ALTER TABLE %%s OWNER TO %%I', name, current_user)
@@ -16,7 +15,7 @@ INACCESSIBLE = """SELECT format('ALTER TABLE %%s OWNER TO %%I', name, current_us
 text = Path(sys.argv[1]).read_text(encoding="utf-8")
 tables = re.findall(r"CREATE TABLE IF NOT EXISTS (\w+)", text)
 try:
-    with psycopg.connect(Settings().database_url.get_secret_value(), autocommit=True) as connection:
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as connection:
         # Another host may be migrating too. The lock is held until the connection closes.
         connection.execute("SELECT pg_advisory_lock(hashtext('migrate'))")
         if closed := connection.execute(INACCESSIBLE, [tables]).fetchall():

@@ -12,7 +12,7 @@ short_description: Set or rotate the application's password for a Citus database
 description:
   - B(Internal.) Use Cistern's roles and playbooks instead. This module may change or be removed in any release.
   - A PostgreSQL role has only one password, so the application has two roles that alternate at each rotation. The
-    second role acts as the first.
+    second role acts as the first. The same applies to the data login, whose password follows from this one.
   - Runs on each node, as root or as O(user).
 author: Cistern (@cistern)
 version_added: 1.0.0
@@ -49,6 +49,7 @@ RETURN = r"""
 steps: {description: "Actions that were taken, or would be taken in check mode.", type: list, returned: always}
 role: {description: The role in use. Empty if none exists yet., type: str, returned: with phase observe}
 is_primary: {description: Whether the server is not a standby., type: bool, returned: with phase observe}
+has_data_login: {description: Whether the data login exists., type: bool, returned: with phase observe}
 old_connections:
   description: Sessions that are still connected as the other role.
   type: list

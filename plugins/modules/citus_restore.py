@@ -41,6 +41,11 @@ options:
   source: {description: Configuration files of another cluster's repository by name., type: dict, default: {}}
   hba: {description: The C(open) and C(closed) versions of C(pg_hba.conf)., type: dict, required: true}
   problems: {description: "Earlier errors. If any, V(finish) rolls back.", type: list, elements: str, default: []}
+  repairs:
+    description: SQL statements that bring Cistern's roles and privileges up to date before clients are admitted.
+    type: list
+    elements: str
+    default: []
 """
 EXAMPLES = r"""
 - name: List the restore points

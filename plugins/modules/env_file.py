@@ -42,6 +42,9 @@ options:
     type: list
     elements: str
     default: []
+  database_login:
+    description: The login in the database URLs, and C(migration_files) like the files of M(cistern.core.systemd_units).
+    type: dict
   validate_only: {description: Whether to only check that the update would be accepted., type: bool, default: false}
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
@@ -54,6 +57,7 @@ EXAMPLES = r"""
 """
 RETURN = r"""
 missing_packages: {description: The packages of O(libraries) that APT should install., type: list, returned: success}
+needs_restart: {description: Whether a file that the application reads has changed., type: bool, returned: success}
 own_logins: {description: The keys of O(omitted) that the operator sets in the file., type: list, returned: success}
 restart_marker: {description: "The file to delete after a pending restart, or empty.", type: str, returned: success}
 steps: {description: "The changes that were made, or would be in check mode.", type: list, returned: success}
@@ -90,9 +94,10 @@ def main() -> None:
                 raise Refused(Finding("FILE_DIRECTORY_INACCESSIBLE", f"Nothing was written: {text}", remedy))
         # Files with an owner of their own are in Cistern's directories, where a server may also use them.
         paths = [*filter(None, [spec.path, spec.client_key]), *(file.path for file in spec.files if not file.owner)]
+        paths += [file.path for file in spec.migration_files]
         records = leftovers.plan_records(spec.records, spec.host, paths)
         marker = leftovers.describe_restart_marker(spec.records, spec.host) if spec.restarts else None
-        if marker and (changes.writes or spec.has_new_certificate):
+        if marker and (changes.needs_restart or spec.has_new_certificate):
             records.append(marker)
         remaining = [
             *leftovers.find_former_files(spec.records, spec.host, paths),
@@ -112,8 +117,8 @@ def main() -> None:
     for warning in format_all(changes.warnings + remaining):
         module.warn(warning)
     module.exit_json(
-        # A record alone must not restart the application.
         changed=bool(changes.writes),
+        needs_restart=changes.needs_restart,
         steps=format_all(changes.steps),
         diff=changes.diff,
         restart_marker=marker.path if marker and fs.exists(marker.path) else "",

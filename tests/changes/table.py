@@ -322,6 +322,12 @@ def list_citus_cases() -> list[Case]:
         at("monitoring_postgresql_exporter_port", 9287, shows=":{}: open"),
         at("app_env_database_urls", {"ASYNC_URL": "asyncpg"}, shows="ASYNC_URL="),
         at("app_env_database_sslmode", "verify-ca", shows="/.env: *={}"),
+        Case("app_env_database_user", CITUS, alone=False, steps=[
+            assign(LIVE, {"app_env_database_user": ("billing", "DATABASE_URL=*//billing:")}),
+            assign(LIVE, {"app_env_database_user": ("cistern-data", "not DATABASE_URL=*//billing:")}),
+            Step(LIVE, {"app_env_database_user": REVERT}),
+        ]),
+        at("app_env_migration_owner", "nobody", shows="/etc/cistern-migrate/*.env: nobody:"),
         at("citus_max_client_connections", 120, shows="setting citus.max_client_connections {}"),
         at("citus_writable_paths", ["/srv/shared/orders", "/var/local"], shows='ReadWritePaths="-{0[1]}"'),
         # Alone, because it would keep a new worker out of the repository.

@@ -21,6 +21,7 @@ from fake_session import FakeSession
 
 PLAN = {"label": "20261128-110000F", "bytes": 9, "timeline": 1, "group": 1, "addresses": {}, "stanza": "db2"}
 HBA = HbaFiles(*(files.File("/pg_hba.conf", "postgres", "postgres", "0640", text) for text in ("open", "closed")))
+REPAIR = "DO $$ repair $$"
 
 
 class Killed(BaseException):
@@ -56,10 +57,12 @@ class Node:
         self.data.mkdir(parents=True)
         (self.data / "moment").write_text("now", "utf-8")
         (self.data / "login").write_text("chat_app_b", "utf-8")
+        (self.data / "repaired").write_text("now", "utf-8")
         self.hba, self.active, self.requests, self.fails, self.stamps = "open", True, [], {}, 0
         self.start_check, self.next_xid = StartCheck(), 700
         server = RestoreNode("15", "citus", f"{self.data}/", 5432, "chat", ["chat_app", "chat_app_b"])
         self.spec = RestoreSpec("observe", server, "cistern-citus-backup-citus", str(self.state), HBA, "secret")
+        self.spec = replace(self.spec, repairs=[REPAIR])
 
     def act(
         self, monkeypatch, rename=fs.rename, write=fs.write_text, rmtree=fs.rmtree, discard=journal.discard_progress
@@ -94,6 +97,8 @@ class Node:
         return f"20261128T12{self.stamps:04}Z"
 
     def answer(self, statement, _parameters):
+        if statement == REPAIR:
+            (self.data / "repaired").write_text((self.data / "moment").read_text("utf-8"), "utf-8")
         return self.next_xid if statement == node.NEXT_XID_QUERY else False
 
     def give(self, _connection, _roles, role, _password):
@@ -103,6 +108,7 @@ class Node:
     def write_hba(self, file):
         hba = file.content
         assert hba == "closed" or (self.data / "login").read_text("utf-8") == "chat_app_b", "clients cannot log in"
+        assert hba == "closed" or (self.data / "repaired").exists(), "the privileges are those of the backup"
         self.hba = hba
 
     def stop(self, operation, _unit):

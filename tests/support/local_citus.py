@@ -13,7 +13,8 @@ import citus_load
 import citus_packages
 import citus_specs
 import psycopg
-from ansible_collections.cistern.core.plugins.module_utils.citus import access, session
+from ansible_collections.cistern.core.plugins.module_utils.citus import access, catalog, session
+from ansible_collections.cistern.core.plugins.module_utils.citus.access import DATA_ROLES
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import read_installed_version
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.check import Request, validate
@@ -24,7 +25,8 @@ from waiting import wait_for
 
 DATABASE, APPLICATION = "chat", "chat_app"
 TIMEOUT_SECONDS = 120
-MEMBERSHIPS = {APPLICATION: [], f"{APPLICATION}_b": [APPLICATION]}
+DATA_LOGIN = DATA_ROLES[0]
+MEMBERSHIPS = {APPLICATION: [], f"{APPLICATION}_b": [APPLICATION], DATA_LOGIN: [], DATA_ROLES[1]: [DATA_LOGIN]}
 LOCAL_DDL = session.format_options(session.LOCAL_DDL_SETTINGS)
 TABLES = {
     "countries": {"type": "reference"},
@@ -82,6 +84,11 @@ class CitusNode(LocalPostgres):
         """Apply the role's corrections to the database roles."""
         self.sql(access.build_repair(access.build_query(memberships, 30000)), options=LOCAL_DDL)
 
+    def grant_access(self):
+        """Grant the data login its privileges, as the role does."""
+        spec = catalog.CatalogSpec(owner=APPLICATION, database=DATABASE, port=self.port)
+        self.sql(";".join(catalog.build_grant_statements(spec)), options=LOCAL_DDL)
+
     def inventory_entry(self):
         return {"host": self.name, "address": self.address, "port": self.port}
 
@@ -98,8 +105,10 @@ def create_node_template(keeps_templates=False):
     with create_private_installation() as bin_dir, CitusNode("template", bin_dir) as node:
         node.sql(f"CREATE ROLE {APPLICATION} LOGIN", database="postgres")
         node.sql(f"CREATE DATABASE {DATABASE} OWNER {APPLICATION}", database="postgres")
-        node.repair_access()
+        node.sql(f'CREATE ROLE "{DATA_LOGIN}" LOGIN', database="postgres")
         node.sql("CREATE EXTENSION citus")
+        node.repair_access()
+        node.grant_access()
         # This halves the number of files to copy.
         for unused in () if keeps_templates else ("template0", "template1"):
             node.sql(f"ALTER DATABASE {unused} IS_TEMPLATE false", database="postgres")

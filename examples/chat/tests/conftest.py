@@ -1,6 +1,7 @@
 """Shared fixtures: local servers, and the `.env` file that playbooks/app_env.yml writes for them."""
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -45,6 +46,7 @@ def env(directory, ports):
     app = {"app_env_path": f"{directory}/srv/.env", "app_env": {"SESSION_KEY": "sixteen letters."}}
     app |= {
         "app_env_database_sslmode": "require",
+        "app_env_migration_owner": "",
         "app_env_owner": directory.owner(),
         "app_env_group": directory.group(),
     }
@@ -68,8 +70,9 @@ def env(directory, ports):
 
 
 @pytest.fixture(scope="session")
-def database(directory, ports):
-    server = Postgres(directory / "postgres", ports["postgres"], DATABASE_PASSWORD)
+def database(directory, ports, env):
+    [data_password] = re.findall(r"//cistern-data:(\w+)@", env)
+    server = Postgres(directory / "postgres", ports["postgres"], DATABASE_PASSWORD, data_password)
     yield server
     server.stop(signal.SIGQUIT)
 

@@ -103,9 +103,9 @@ class Redis(Process):
 
 
 class Postgres(Process):
-    """A PostgreSQL server with the chat tables, owned by the application's role."""
+    """A PostgreSQL server with the chat tables, which the data login can use but does not own."""
 
-    def __init__(self, directory, port, password):
+    def __init__(self, directory, port, password, data_password):
         # PostgreSQL refuses to run as root
         run_as = {"user": "postgres", "group": "postgres", "extra_groups": []} if os.geteuid() == 0 else {}
         directory.mkdir()
@@ -130,14 +130,16 @@ class Postgres(Process):
         super().__init__([programs / "postgres", "-D", "data", *arguments], directory, **run_as)
         self.port, self.password = port, password
         (directory / "data/pg_hba.conf").write_text(
-            "hostssl chat chat_app all scram-sha-256\nhost all postgres all trust\n"
+            "hostssl chat chat_app,cistern-data all scram-sha-256\nhost all postgres all trust\n"
         )
         self.start()
         with psycopg.connect(f"host=127.0.0.1 port={port} user=postgres", autocommit=True) as admin:
             admin.execute(sql.SQL("CREATE ROLE chat_app LOGIN PASSWORD {}").format(password))
+            admin.execute(sql.SQL('CREATE ROLE "cistern-data" LOGIN PASSWORD {}').format(data_password))
             admin.execute("CREATE DATABASE chat OWNER chat_app")
         with self.connect() as connection:
             connection.execute((ROOT / "inventories/lab/chat.sql").read_text(encoding="utf-8"))
+            connection.execute('GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO "cistern-data"')
 
     def connect(self):
         credentials = {"user": "chat_app", "password": self.password, "dbname": "chat"}

@@ -21,6 +21,7 @@ def observe(spec: EnvSpec) -> EnvState:
     """Raises Refused or OSError."""
     path = _resolve_links(spec.path)
     paths = [path, *(file.path for file in spec.files)]
+    paths += [file.path for file in spec.migration_files if os.geteuid() == 0]
     for each in filter(fs.exists, paths):
         if not fs.isfile(each) or fs.stat(each).st_size > LARGEST_FILE_BYTES:
             raise Refused(Finding("FILE_NOT_REGULAR", f"{each} is not a regular file of at most 1 MB", "Move it away"))

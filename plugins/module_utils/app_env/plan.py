@@ -12,7 +12,7 @@ from ..host.files import Diff, File, FileState
 from ..host.findings import Finding
 from ..host.quoting import quote_shell
 from ..host.safety import Risk
-from . import edit, urls
+from . import database_login, edit, urls
 from .spec import MARKER, EnvSpec, EnvState
 
 
@@ -20,6 +20,8 @@ from .spec import MARKER, EnvSpec, EnvState
 class Plan:
     # The .env file comes last, because it refers to the others.
     writes: list[File]
+    # Whether the application reads one of them.
+    needs_restart: bool
     # {path: content} of the files to copy first, because text that Cistern did not write is replaced.
     originals: dict[str, str] = field(repr=False)
     steps: list[Finding]
@@ -48,6 +50,8 @@ def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
         mode=f"{int(have.mode, 8) & 0o770:04o}" if have else "0600",
         secret_content=change.text,
     )
+    if errors := list(database_login.find_errors(spec, text, change, env.owner)):
+        raise Refused(*errors)
     if have:
         _require_safe_access(spec, state, have, change)
     others = [
@@ -55,7 +59,8 @@ def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
     ]
     others = [file for file in others if files.list_differences(file, state.files[file.path])]
     originals = {file.path: text for file in others if (text := _find_foreign_text(file, state.files[file.path]))}
-    steps = [Finding.step("APP_ENV_WRITE", f"write {file.path}") for file in others]
+    migration = database_login.plan_migration_files(spec, state)
+    steps = [Finding.step("APP_ENV_WRITE", f"write {file.path}") for file in (*migration, *others)]
     diff = [files.build_file_diff(file, None if file.path in originals else state.files[file.path]) for file in others]
     warnings = [
         Finding("APP_ENV_REPLACED", f"Cistern did not write {path}, and replaces it. Copy: {state.copies[path]}")
@@ -68,7 +73,8 @@ def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
         steps += _describe_update(env, differences, change)
         diff.append(_build_diff(env, have, change))
     return Plan(
-        writes=others + [env] * bool(differences),
+        writes=migration + others + [env] * bool(differences),
+        needs_restart=bool(others or differences),
         originals=originals,
         steps=steps,
         warnings=[each.as_warning() for each in (*warnings, *_list_warnings(env, state, change))],

@@ -17,6 +17,21 @@ MARKER = "Written by Cistern"
 
 
 @dataclass(frozen=True)
+class DatabaseLogin:
+    # The keys with a database URL.
+    keys: list[str]
+    # The two roles of the database's owner, and those of the data login.
+    owner_roles: list[str]
+    data_roles: list[str]
+    # Whether the inventory selects no login, so that the URLs have the data login.
+    is_default: bool
+    # Whether the cluster is known to lack the login in the URLs.
+    is_missing: bool
+    # The file with the owner's URLs, last, and the CA certificate that they refer to. The application reads neither.
+    migration_files: list[File]
+
+
+@dataclass(frozen=True)
 class EnvSpec:
     path: FilePath
     # KEY=value lines.
@@ -36,8 +51,13 @@ class EnvSpec:
     frozen: list[str] = field(default_factory=list)
     # The keys whose URL must keep the database that the operator has chosen, unless `confirm` has the `host`.
     protected_urls: list[str] = field(default_factory=list)
+    database_login: DatabaseLogin | None = None
     host: str = ""
     confirm: list[str] = field(default_factory=list)
+
+    @property
+    def migration_files(self) -> list[File]:
+        return self.database_login.migration_files if self.database_login else []
 
 
 @dataclass(frozen=True)

@@ -1,4 +1,4 @@
-"""Find the database that a connection URL in an .env file selects. Pure."""
+"""Find the database and the user that a connection URL in an .env file selects. Pure."""
 
 from __future__ import annotations
 
@@ -34,3 +34,9 @@ def find_database(value: str) -> str | None:
     if not name and scheme.startswith(("redis", "valkey", "unix")):
         return "0"
     return name if re.fullmatch(r"[\w.-]+", name) else None
+
+
+def find_user(value: str) -> str:
+    """Return the user name in a URL, or "" if it is uncertain. The result is never part of a password."""
+    found = re.match(r"""['"]?[\w+.-]+://([\w.-]+):[^@]*@""", value)
+    return found[1] if found else ""

@@ -8,11 +8,14 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
+from . import public
 from .session import STORED_SETTINGS
 from .spec import SUPERUSER
 
 # The roles of the exporter and of PgBouncer's login query. Both use peer authentication.
 EXPORTER, POOLER = "cistern-exporter", "cistern-pgbouncer"
+# The two roles of the application's data login; see password/spec.py.
+DATA_ROLES = ("cistern-data", "cistern-data_b")
 # The roles that have the privileges of citus_users; see catalog.py.
 ACCESS_ROLES = {"read_only": "cistern-read-only", "read_write": "cistern-read-write"}
 
@@ -60,6 +63,11 @@ WHERE rolname IN ('{exporter}', '{pooler}') AND NOT has_database_privilege(oid, 
 UNION ALL
 SELECT format('allow %s to look up logins', rolname), format('GRANT SELECT ON pg_catalog.pg_shadow TO %I', rolname)
 FROM pg_roles WHERE rolname = '{pooler}' AND NOT has_table_privilege(oid, 'pg_shadow', 'SELECT')"""
+_OBSERVER = """
+IF to_regrole('"{name}"') IS NULL THEN CREATE ROLE "{name}" LOGIN; END IF;
+IF NOT (SELECT rolcanlogin FROM pg_roles WHERE rolname = '{name}') THEN ALTER ROLE "{name}" LOGIN; END IF;"""
+_MONITORING = f"""
+IF NOT pg_has_role('{EXPORTER}', 'pg_monitor', 'MEMBER') THEN GRANT pg_monitor TO "{EXPORTER}"; END IF;"""
 
 
 @dataclass(frozen=True)
@@ -81,9 +89,15 @@ def build_query(memberships: Mapping[str, Sequence[str]], connection_timeout_ms:
     settings = {**STORED_SETTINGS, "citus.node_connection_timeout": str(connection_timeout_ms)}
     values = ", ".join(f"('{name}', '{value}')" for name, value in settings.items())
     others = (each.format(settings=values, exporter=EXPORTER, pooler=POOLER) for each in (_SETTINGS, _GRANTS))
-    return " UNION ALL ".join(f"({each})" for each in (build_excess_query(memberships), *others))
+    queries = (build_excess_query(memberships), *others, public.build_query(memberships, ACCESS_ROLES.values()))
+    return " UNION ALL ".join(f"({each})" for each in queries)
 
 
-def build_repair(query: str) -> str:
-    """Return a statement that applies the corrections that `query` finds."""
-    return f"DO $$ DECLARE found record; BEGIN FOR found IN {query} LOOP EXECUTE found.statement; END LOOP; END $$"
+def build_repair(query: str, observers: Sequence[str] = ()) -> str:
+    """Return a statement that creates the missing `observers`, and applies the corrections that `query` finds.
+
+    `observers` contains EXPORTER, POOLER, both or neither.
+    """
+    roles = "".join(_OBSERVER.format(name=name) for name in observers) + _MONITORING * (EXPORTER in observers)
+    corrections = f"FOR found IN {query} LOOP EXECUTE found.statement; END LOOP;"
+    return f"DO $$ DECLARE found record; BEGIN {roles} {corrections} END $$"

@@ -1,8 +1,8 @@
 """Compare one node's additional users, their privileges and its extensions with the inventory. Read-only.
 
-Privileges belong to two roles without login, one per access level, and each user is a member of one of them. The
-predefined roles are too broad: pg_read_all_data can read the password hashes in pg_authid, and pg_write_all_data can
-change the Citus metadata.
+Privileges belong to the application's data login, and to two roles without login, one per access level. Each user is a
+member of one of these two. The predefined roles are too broad: pg_read_all_data can read the password hashes in
+pg_authid, and pg_write_all_data can change the Citus metadata.
 
 Each node is handled separately, including its shards, because Citus does not propagate default privileges.
 """
@@ -16,23 +16,26 @@ from ..host.findings import Finding, Severity
 from ..host.quoting import escape_unprintable
 from ..host.records import Secret
 from . import client
-from .access import ACCESS_ROLES
+from .access import ACCESS_ROLES, DATA_ROLES
 from .scram import password_matches_scram_hash
 from .spec import Connection, Presence, list_preloaded_libraries
 
 # Citus hides shards in pg_class by default.
 SHOW_SHARDS = "SET citus.show_shards_for_app_name_prefixes = '*'"
+# {kind of object: privileges}, for the database (d), schemas (n), tables and views (r), and sequences (S).
+_READ = {"n": "USAGE", "r": "SELECT", "S": "SELECT"}
+_WRITE = {"n": "USAGE", "r": "SELECT,INSERT,UPDATE,DELETE,TRUNCATE", "S": "SELECT,USAGE,UPDATE"}
+_USER_PRIVILEGES = {
+    ACCESS_ROLES["read_only"]: {**_READ, "d": "TEMPORARY"},
+    ACCESS_ROLES["read_write"]: {**_WRITE, "d": "TEMPORARY"},
+}
 # The statements that grant the missing privileges on the existing and future objects of the role `owner`.
 MISSING_GRANTS = """
 WITH application AS (SELECT oid FROM pg_roles WHERE rolname = '{owner}'),
-wanted (grantee, kind, privileges) AS (VALUES
-    ('{read_only}', 'n', ARRAY['USAGE']),
-    ('{read_only}', 'r', ARRAY['SELECT']),
-    ('{read_only}', 'S', ARRAY['SELECT']),
-    ('{read_write}', 'n', ARRAY['USAGE']),
-    ('{read_write}', 'r', ARRAY['SELECT', 'INSERT', 'UPDATE', 'DELETE']),
-    ('{read_write}', 'S', ARRAY['SELECT', 'USAGE'])),
+wanted (grantee, kind, privileges) AS (VALUES {wanted}),
 targets (kind, prefix, target, acl) AS (
+    SELECT 'd', '', 'DATABASE ' || quote_ident(datname), datacl FROM pg_database WHERE datname = current_database()
+    UNION ALL
     SELECT 'n', '', 'SCHEMA ' || quote_ident(nspname), nspacl FROM pg_namespace
     WHERE nspowner IN (TABLE application) OR nspname = 'public'
     UNION ALL
@@ -203,16 +206,18 @@ class CatalogChanges:
 
 
 def build_grant_statements(spec: CatalogSpec) -> list[str]:
-    """Return the SQL statements that grant all missing privileges, or [] if no user or extension needs any.
+    """Return the SQL statements that grant all missing privileges.
 
     The second-to-last statement only counts the missing privileges, in the column `missing`. `spec.owner` is
     citus_user, which validation restricts to letters, digits and underscores.
     """
-    queries = [MISSING_GRANTS] if any(user.state == "present" for user in spec.users) else []
-    queries += filter(None, (MISSING_EXTENSION_GRANTS.get(each.name) for each in spec.extensions))
-    if not queries:
-        return []
-    query = " UNION ALL ".join(f"({each})" for each in queries).format(owner=spec.owner, **ACCESS_ROLES)
+    grantees = {DATA_ROLES[0]: _WRITE}
+    grantees |= _USER_PRIVILEGES if any(user.state == "present" for user in spec.users) else {}
+    wanted = ", ".join(
+        f"('{role}', '{kind}', '{{{names}}}'::text[])" for role in grantees for kind, names in grantees[role].items()
+    )
+    queries = [MISSING_GRANTS, *filter(None, (MISSING_EXTENSION_GRANTS.get(each.name) for each in spec.extensions))]
+    query = " UNION ALL ".join(f"({each})" for each in queries).format(owner=spec.owner, wanted=wanted)
     return [
         SHOW_SHARDS,
         f"SELECT count(*) AS missing FROM ({query}) grants",
@@ -246,7 +251,7 @@ def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
     return CatalogState(
         roles={role.name: role for role in session.fetch_rows(Role, ROLES)},
         extensions=extensions,
-        lacks_grants=bool(grants) and session.fetch_value(int, grants[-2]) > 0,
+        lacks_grants=session.fetch_value(int, grants[-2]) > 0,
         libraries=list_preloaded_libraries(session.fetch_value(str, "SHOW shared_preload_libraries")),
         added_extensions=session.fetch_column(str, ADDED_EXTENSIONS),
         shadowing={name: session.fetch_column(str, SHADOWING_OBJECTS.format(name=name)) for name in missing},
@@ -265,8 +270,7 @@ def plan_catalog_changes(spec: CatalogSpec, state: CatalogState | None) -> Catal
             user.name for user in spec.users if user.state == "absent" and (not state or user.name in state.roles)
         ],
         extensions=extensions,
-        grants=(bool(build_grant_statements(spec)) and found.lacks_grants)
-        or any(name in MISSING_EXTENSION_GRANTS for name in extensions),
+        grants=found.lacks_grants or any(name in MISSING_EXTENSION_GRANTS for name in extensions),
     )
 
 

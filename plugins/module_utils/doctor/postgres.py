@@ -13,7 +13,7 @@ import threading
 import time
 from dataclasses import dataclass, replace
 from typing import Literal
-from urllib.parse import unquote, urlsplit
+from urllib.parse import parse_qsl, unquote, urlsplit
 
 from ..host.endpoint import Endpoint
 from .redis_queries import TIMEOUT_SECONDS, describe_error
@@ -38,6 +38,10 @@ SET LOCAL citus.propagate_set_commands = 'local'; SET LOCAL lock_timeout = '50ms
 # A server that is close to wraparound refuses to assign a transaction ID.
 _WRITE_TEST = """SELECT CASE WHEN pg_catalog.current_setting('transaction_read_only')::boolean THEN false
 ELSE pg_catalog.pg_current_xact_id() IS NOT NULL END"""
+# The workers evaluate this condition once for each shard, and then read no row. A read-only one fails at the cast.
+_SHARD_TEST = """SELECT count(*) FROM {table}
+WHERE nullif(current_setting('transaction_read_only'), 'off')::integer IS NOT NULL OR pg_current_xact_id() IS NULL"""
+INVALID_TEXT_REPRESENTATION = "22P02"
 _TABLE_QUERY = """SELECT logicalrelid::text FROM pg_dist_partition JOIN pg_class c ON c.oid = logicalrelid
 WHERE partmethod = 'h' AND relkind = 'r' AND has_table_privilege(c.oid, 'SELECT')
 AND has_schema_privilege(relnamespace, 'USAGE') ORDER BY c.oid LIMIT 1"""
@@ -83,7 +87,7 @@ def split_by_host(url: str) -> list[str]:
     options = {name: value for name, _sign, value in (each.partition("=") for each in query.split("&"))}
     hosts = [host.strip("[]") for host in unquote(options.pop("host", "")).split(",")]
     ports = unquote(options.pop("port", "5432")).split(",")
-    if addresses or not all(hosts) or not all(map(str.isdecimal, ports)):
+    if addresses or not all(hosts) or hosts[0].startswith("/") or not all(map(str.isdecimal, ports)):
         return [f"{start}{address}{end}" for address in addresses.split(",")]
     rest = "&".join(f"{name}={value}" for name, value in options.items())
     # libpq applies a single port to every host.
@@ -94,12 +98,13 @@ def probe_postgres_url(url: str) -> DatabaseAttempt:
     """Test the TCP connection, TLS certificate, login and queries of a PostgreSQL URL."""
     try:
         parts = urlsplit(url)
-        host, port = parts.hostname or "", parts.port or 5432
+        query = dict(parse_qsl(parts.query))
+        host, port = parts.hostname or query.get("host", ""), parts.port or int(query.get("port", 5432))
     except ValueError:
         return DatabaseAttempt("", error=INVALID_URL)
     endpoint, started = f"{host} {port}", time.monotonic()
     try:
-        socket.create_connection((host, port), timeout=TIMEOUT_SECONDS).close()
+        _test_connection(host, port)
     except (OSError, ValueError) as error:
         return DatabaseAttempt(endpoint, error=describe_error(error))
     attempt = DatabaseAttempt(endpoint, connects=True, ms=round((time.monotonic() - started) * 1000, 2))
@@ -116,6 +121,16 @@ def probe_postgres_url(url: str) -> DatabaseAttempt:
     return replace(attempt, expires=_fetch_certificate_expiry(host, port))
 
 
+def _test_connection(host: str, port: int) -> None:
+    """`host` may be the directory of a Unix socket. Raises OSError."""
+    if not host.startswith("/"):
+        socket.create_connection((host, port), timeout=TIMEOUT_SECONDS).close()
+        return
+    with socket.socket(socket.AF_UNIX) as connection:
+        connection.settimeout(TIMEOUT_SECONDS)
+        connection.connect(f"{host}/.s.PGSQL.{port}")
+
+
 def _parse_url(url: str, host: str) -> dict[str, str] | None:
     """Parse a PostgreSQL URL into libpq connection options, or return None if it is invalid.
 
@@ -127,7 +142,7 @@ def _parse_url(url: str, host: str) -> dict[str, str] | None:
     except (psycopg2.Error, ValueError):
         return None
     # libpq reads the part of a password after an unencoded @ as the host name.
-    return options if options.get("host", "").lower() == host else None
+    return options if options.get("host", "").lower() == host.lower() else None
 
 
 def _probe_login(attempt: DatabaseAttempt, options: dict[str, str]) -> DatabaseAttempt:
@@ -169,7 +184,10 @@ def _probe_queries(connection: psycopg2.extensions.connection) -> str:
             # A table may be locked for a moment. The nodes report lasting locks, with their holders.
             if error.pgcode == "55P03":
                 return ""
-            return NO_REPLY if expired.is_set() else " ".join((error.diag.message_primary or str(error)).split())
+            text = READ_ONLY if error.pgcode == INVALID_TEXT_REPRESENTATION else error.diag.message_primary
+            # Citus names the worker in the context.
+            text = " ".join(filter(None, (text or str(error), error.diag.context)))
+            return NO_REPLY if expired.is_set() else " ".join(text.split())
         finally:
             # PgBouncer would close a server connection that is left in a transaction.
             with contextlib.suppress(psycopg2.Error):
@@ -183,14 +201,9 @@ def _run_queries(cursor: psycopg2.extensions.cursor) -> str:
     [(is_writable, has_citus)] = cursor.fetchall()
     if not is_writable or not has_citus:
         return "" if is_writable else READ_ONLY
-    cursor.execute("SELECT nodename, nodeport, success, result FROM run_command_on_workers(%s)", [_WRITE_TEST])
-    for address, port, success, result in cursor.fetchall():
-        if result != "t":
-            return f"worker {address} {port}: {READ_ONLY if success else ' '.join(result.split())}"
     cursor.execute(_TABLE_QUERY)
     for (table,) in cursor.fetchall():
-        # This reaches every shard through Citus's own connection pools, and reads no row.
-        cursor.execute(f"SELECT count(*) FROM {table} WHERE now() IS NULL")
+        cursor.execute(_SHARD_TEST.format(table=table))
     return ""
 
 

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from urllib.parse import quote, urlencode
 
+from ...module_utils.citus.access import DATA_ROLES
+from ...module_utils.citus.password.spec import derive_data_password, select_data_role
 from ...module_utils.host.endpoint import Endpoint
 from ...module_utils.host.findings import Finding
 from ..citus import proxies
 from ..citus.result import CitusCheck
-from ..citus.spec import Member, read_node
+from ..citus.spec import SOCKET_DIR, Member, Node, read_node
 from ..common import external_certificates
 from ..common.hostvars import HostVariables
 from .spec import OPTIONS, InvalidVariables, Settings, locate, require_writable
@@ -38,6 +40,8 @@ class Connection:
     ca: str
     # Whether the client must find the primary among the endpoints.
     has_failover: bool
+    # Whether the client uses the Unix socket of the only endpoint.
+    is_local: bool = False
 
     @property
     def tls_options(self) -> dict[str, str]:
@@ -45,14 +49,16 @@ class Connection:
 
     def format_url(self, scheme: str, options: dict[str, str], hosts: list[str] | None = None) -> str:
         """`hosts` replaces the addresses in a URL with failover."""
-        if self.has_failover:
+        if self.is_local:
+            options = {"host": SOCKET_DIR, "port": str(self.endpoints[0].port)}
+        elif self.has_failover:
             # General URL parsers, such as SQLAlchemy's and Django's, reject several hosts before the path.
             options = options | {
                 "host": ",".join(hosts or [each.address for each in self.endpoints]),
                 "port": ",".join(str(each.port) for each in self.endpoints),
                 "target_session_attrs": "read-write",
             }
-        address = "" if self.has_failover else self.endpoints[0]
+        address = "" if self.has_failover or self.is_local else self.endpoints[0]
         return f"{scheme}://{self.login}@{address}/{self.database}?{_encode(options)}"
 
 
@@ -103,44 +109,73 @@ def get_ca_path(settings: Settings) -> str:
     return f"{settings.directory}/citus-ca.crt" if settings.database_sslmode.startswith("verify") else ""
 
 
-def describe_connection(variables: HostVariables, settings: Settings, cluster: CitusCheck, role: str) -> Connection:
-    """Raises InvalidVariables."""
-    mode, choices, inventory = (
-        settings.database_sslmode,
-        OPTIONS["app_env_database_sslmode"]["choices"],
-        variables.inventory,
-    )
+@dataclass(frozen=True)
+class Connections:
+    application: Connection
+    # As the owner, and never through PgBouncer, because migration tools rely on their session.
+    migration: Connection
+
+
+def describe_connections(variables: HostVariables, settings: Settings, cluster: CitusCheck, role: str) -> Connections:
+    """`role` is the owner's role that is in use. Raises InvalidVariables."""
+    mode, choices = settings.database_sslmode, OPTIONS["app_env_database_sslmode"]["choices"]
     if mode not in choices:
         problem = f"must be {' or '.join(choices)}, not {mode!r}"
         raise InvalidVariables(Finding("VAR_INVALID_CHOICE", problem, subject=locate("app_env_database_sslmode", mode)))
-    for node in cluster.nodes:
-        if inventory.get_ssh_address_and_port(variables.name) == inventory.get_ssh_address_and_port(node.host):
-            raise InvalidVariables(
-                Finding(
-                    "APP_ON_DATABASE_HOST",
-                    f"puts this application on the same machine as the Citus node {node.host}. PostgreSQL accepts "
-                    "connections from that machine only with the client certificate of a Citus node",
-                    "Move the application to another machine",
-                    f"ansible_host of {variables.name}",
-                )
-            )
-    coordinator = read_node(inventory[cluster.coordinator.host])
-    label = f"{coordinator.declared.locate('citus_password')} of {coordinator.host}"
-    credentials = ":".join(quote(text, safe="") for text in (role, require_writable(coordinator.password, label)))
-    members = list_coordinators(cluster)
-    endpoints = [Endpoint(node.address, cluster.pgbouncer_ports.get(node.host, node.port)) for node in members]
-    proxy_port = proxies.read_proxy(variables).port if cluster.ha else 0
-    if proxy_port:
-        _require_loopback_certificates(coordinator.authority.dir, members, mode)
-        endpoints = [Endpoint(proxies.ADDRESS, proxy_port)]
-    return Connection(
-        login=credentials,
-        endpoints=endpoints,
+    coordinator, members = read_node(variables.inventory[cluster.coordinator.host]), list_coordinators(cluster)
+    ca = get_ca_path(settings)
+    migration = Connection(
+        login=_format_login(cluster, coordinator, cluster.role, role),
+        endpoints=[Endpoint(node.address, node.port) for node in members],
         database=cluster.database,
         sslmode=mode,
-        ca=get_ca_path(settings),
-        has_failover=cluster.ha and not proxy_port,
+        ca=ca and f"{settings.migration_directory}/citus-ca.crt",
+        has_failover=cluster.ha,
+        is_local=_is_on_coordinator(variables, cluster),
     )
+    application = replace(migration, login=_format_login(cluster, coordinator, settings.database_user, role), ca=ca)
+    if proxy_port := proxies.read_proxy(variables).port if cluster.ha else 0:
+        _require_loopback_certificates(coordinator.authority.dir, members, mode)
+        proxy = [Endpoint(proxies.ADDRESS, proxy_port)]
+        application = replace(application, endpoints=proxy, has_failover=False)
+        migration = migration if cluster.pgbouncer_ports else replace(migration, endpoints=proxy, has_failover=False)
+    elif cluster.pgbouncer_ports:
+        poolers = [Endpoint(node.address, cluster.pgbouncer_ports.get(node.host, node.port)) for node in members]
+        application = replace(application, endpoints=poolers, is_local=False)
+    return Connections(application, migration)
+
+
+def _format_login(cluster: CitusCheck, node: Node, user: str, role: str) -> str:
+    """Return "user:password", percent-encoded, for a value of app_env_database_user. Raises InvalidVariables."""
+    passwords = {each.name: each.password for each in node.present_users}
+    if user in ("", DATA_ROLES[0]):
+        name, password = select_data_role(cluster.roles, role), derive_data_password(cluster.role, node.password)
+    elif user == cluster.role:
+        label = f"{node.declared.locate('citus_password')} of {node.host}"
+        name, password = role, require_writable(node.password, label)
+    elif user in passwords:
+        name, password = user, require_writable(passwords[user], f"the password of {user} in citus_users")
+    else:
+        problem = f"must be {' or '.join([DATA_ROLES[0], cluster.role, *passwords])}, not {user!r}"
+        raise InvalidVariables(Finding("VAR_INVALID_CHOICE", problem, subject=locate("app_env_database_user", user)))
+    return ":".join(quote(text, safe="") for text in (name, password))
+
+
+def _is_on_coordinator(variables: HostVariables, cluster: CitusCheck) -> bool:
+    """Whether the application shares the only coordinator's machine. Raises InvalidVariables on another node's."""
+    find_machine = variables.inventory.get_ssh_address_and_port
+    hosts = [node.host for node in cluster.nodes if find_machine(node.host) == find_machine(variables.name)]
+    if hosts and (cluster.ha or cluster.coordinator.host not in hosts):
+        raise InvalidVariables(
+            Finding(
+                "APP_ON_DATABASE_HOST",
+                f"puts this application on the same machine as the Citus node {hosts[0]}. Other nodes accept "
+                "connections from that machine only with the client certificate of a Citus node",
+                "Move the application to another machine. Without citus_ha, it can share the coordinator's",
+                f"ansible_host of {variables.name}",
+            )
+        )
+    return bool(hosts)
 
 
 def _require_loopback_certificates(directory: str, members: list[Member], mode: str) -> None:

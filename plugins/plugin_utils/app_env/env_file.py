@@ -53,6 +53,8 @@ class EnvFile:
     generated: dict[str, object] = field(repr=False)
     # The generated keys with a database URL.
     database_keys: list[str]
+    # {key: the owner's URL} for migrations. Empty if the host gets no such file.
+    migration_urls: dict[str, str] = field(repr=False)
     # The generated keys with a URL whose database the application's variables do not name.
     protected_urls: list[str]
     # Comments for the operator.
@@ -122,18 +124,22 @@ def build_env_file(variables: HostVariables, services: Services) -> EnvFile:
     urls = dict.fromkeys(formats if cluster else (), "")
     # An application that omits the URLs need not be able to connect.
     uses_database = bool(urls.keys() - omitted)
+    migration_urls, ca = {}, ""
     if cluster and uses_database:
         with _collect_errors(errors):
             role = services.database_role or cluster.role
-            connection = database.describe_connection(variables, settings, cluster, role)
-            urls = {key: database.URL_FORMATS[name](connection) for key, name in formats.items()}
+            found = database.describe_connections(variables, settings, cluster, role)
+            urls = {key: database.URL_FORMATS[name](found.application) for key, name in formats.items()}
+            if settings.migration_owner:
+                migration_urls = {key: database.URL_FORMATS[name](found.migration) for key, name in formats.items()}
+            ca = "" if found.application.is_local else found.application.ca
     generated |= urls
     generated |= policy.ttls if policy else {}
     policy_file = _export_policy(settings, policy) if policy and policy.families else None
     if policy_file:
         generated["CACHE_POLICY"] = policy_file.path
     remedies = {key: COMPUTED.get(key, "set the deployment's cache_ttls") for key in generated}
-    remedies |= dict.fromkeys(urls, "set app_env_database_urls, or the cluster's citus_database and citus_user")
+    remedies |= dict.fromkeys(urls, "set app_env_database_urls and app_env_database_user")
     for key, value in declared.items():
         if error := broken.get(key) or _validate_entry(key, value, remedies):
             errors.append(error.about(spec.locate(f"{key} in app_env", value, key)))
@@ -144,9 +150,10 @@ def build_env_file(variables: HostVariables, services: Services) -> EnvFile:
         values={key: value for key, value in {**generated, **declared}.items() if key not in omitted},
         generated=generated,
         database_keys=list(urls),
+        migration_urls={key: url for key, url in migration_urls.items() if key not in omitted},
         protected_urls=[*(["REDIS_URL"] if "REDIS_URL" in generated and redis.database is None else []), *urls],
         notes=redis.notes,
-        ca=database.get_ca_path(settings) if uses_database else "",
+        ca=ca,
         policy=None if "CACHE_POLICY" in omitted else policy_file,
         tls_deployment=redis.tls_deployment,
     )

@@ -16,15 +16,18 @@ from ..ansible_compat import Unchecked, Variables, format_source_location
 from ..citus.result import CitusCheck
 from ..common import role_files
 from ..common.hostvars import DEFAULTS, HostVariables, describe_template_error
+from ..common.paths import normalize_path
 from ..redis.deployments import Deployments
 from . import dotenv
 
 OPTIONS = role_files.load_role_argument_spec("app_env")
+MIGRATION_ROOT = "/etc/cistern-migrate"
 # {variable: (pattern, description)}
 FORMATS = {
     "app_env_path": (r"(/[^/\0\n]+)+", f"the absolute path of a file, such as {DEFAULTS['app_env_path']}"),
     "app_env_owner": (r"([A-Za-z_][\w.-]*)?", "the name of a user on the host"),
     "app_env_group": (r"([A-Za-z_][\w.-]*)?", "the name of a group on the host"),
+    "app_env_migration_owner": (r"([A-Za-z_][\w.-]*)?", "the name of a user on the host"),
 }
 
 
@@ -43,10 +46,21 @@ class Settings:
     owner: str
     group: str
     database_sslmode: str
+    database_user: str
+    migration_owner: str
 
     @property
     def directory(self) -> str:
         return self.path.rpartition("/")[0]
+
+    @property
+    def migration_path(self) -> str:
+        """The file with the owner's URLs. The application may control its own directory, but not this one."""
+        return MIGRATION_ROOT + normalize_path(self.path)
+
+    @property
+    def migration_directory(self) -> str:
+        return self.migration_path.rpartition("/")[0]
 
 
 @dataclass(frozen=True)
@@ -56,7 +70,7 @@ class Services:
     deployments: Deployments = field(default_factory=dict)
     citus: CitusCheck | None = None
     policies: Mapping[str, Policy] = field(default_factory=dict)
-    # The PostgreSQL role that the application logs in as, if that is not the owner of the database.
+    # The owner's role that is in use, if that is not the first.
     database_role: str = ""
 
 

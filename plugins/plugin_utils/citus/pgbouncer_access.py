@@ -65,7 +65,7 @@ def find_roles_excluded_from_proxies(node: Node, proxies: Mapping[str, str]) -> 
 def _list_rules(node: Node) -> list[HbaRule]:
     """Return the clients' rules in pg_hba.conf."""
     networks = {user.name: user.networks for user in node.present_users} | dict.fromkeys(
-        node.roles, node.client_networks
+        node.application_roles, node.client_networks
     )
     generated = [
         HbaRule("hostssl" if address else "local", node.database, role, "scram-sha-256", address)
@@ -84,13 +84,12 @@ def _includes_database(rule: HbaRule, node: Node) -> bool:
 
 
 def _includes_role(rule: HbaRule, role: str, node: Node) -> bool:
-    # A rule for citus_user also applies to the second role of a password rotation.
-    return not {"all", role, node.user if role in node.roles else role}.isdisjoint(rule.user.split(","))
+    return not {"all", role}.isdisjoint(node.expand_rule_users(rule))
 
 
 def _is_restricted(role: str, node: Node) -> bool:
     """Whether a rule may reject the role or require more than its password. Validation covers the application."""
-    return role not in node.roles and any(
+    return role not in node.application_roles and any(
         name in ("all", role) or name.startswith(PATTERN_PREFIXES)
         for rule in node.hba
         if not _is_password_rule(rule)

@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from typing import Literal
 
 from ...module_utils.citus import spec as module_spec
-from ...module_utils.citus.access import ACCESS_ROLES, EXPORTER, POOLER
+from ...module_utils.citus.access import ACCESS_ROLES, DATA_ROLES, EXPORTER, POOLER
 from ...module_utils.citus.password.spec import derive_role_names
 from ...module_utils.citus.patroni import spec as patroni_spec
 from ...module_utils.citus.server import spec as server_spec
@@ -210,8 +210,19 @@ class Node(Member):
 
     @property
     def roles(self) -> list[str]:
-        """The application's two login roles, which alternate in password rotations."""
+        """The owner's two roles, which alternate in password rotations."""
         return derive_role_names(self.user)
+
+    @property
+    def application_roles(self) -> list[str]:
+        """The roles of the owner and of the data login."""
+        return [*self.roles, *DATA_ROLES]
+
+    def expand_rule_users(self, rule: HbaRule) -> list[str]:
+        """Return the users of a rule. One for citus_user also applies to the data login, and each to both its roles."""
+        users = rule.user.split(",")
+        implied = self.application_roles if self.user in users else DATA_ROLES if DATA_ROLES[0] in users else ()
+        return list(dict.fromkeys([*users, *implied]))
 
     @property
     def present_users(self) -> list[User]:
@@ -220,11 +231,11 @@ class Node(Member):
     @property
     def memberships(self) -> dict[str, list[str]]:
         """{database role that Cistern manages: the roles of which it may be a member}"""
-        owner, second = self.roles
+        pairs = (self.roles, DATA_ROLES)
         return {
-            **{name: [] for name in (owner, POOLER, *ACCESS_ROLES.values())},
+            **{name: [] for name in (*(first for first, _second in pairs), POOLER, *ACCESS_ROLES.values())},
             **{user.name: [ACCESS_ROLES[user.access]] for user in self.present_users},
-            second: [owner],
+            **{second: [first] for first, second in pairs},
             EXPORTER: ["pg_monitor"],
         }
 

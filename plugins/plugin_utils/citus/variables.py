@@ -198,7 +198,9 @@ def _validate_pgbouncer(node: Node) -> Iterator[Finding]:
         problem = "pgbouncer is the name of PgBouncer's admin console"
         yield Finding("CITUS_NAME_RESERVED", problem, "Choose another name", locate("citus_database"))
     for rule in node.hba:
-        if {"all", *node.roles} & {*rule.user.split(",")} and (rule.method != "scram-sha-256" or rule.options):
+        if {"all", *node.application_roles} & {*rule.user.split(",")} and (
+            rule.method != "scram-sha-256" or rule.options
+        ):
             yield Finding(
                 "CITUS_PGBOUNCER_HBA_CONFLICT",
                 f"the rule for {rule.user} would not apply to PgBouncer's clients",

@@ -6,7 +6,8 @@ import functools
 from collections.abc import Callable
 from dataclasses import dataclass, field
 
-from ...module_utils.app_env.spec import MARKER, EnvSpec
+from ...module_utils.app_env.spec import MARKER, DatabaseLogin, EnvSpec
+from ...module_utils.citus.access import DATA_ROLES
 from ...module_utils.citus.password.spec import PasswordResult
 from ...module_utils.host import records
 from ...module_utils.host.files import File
@@ -31,6 +32,7 @@ CERTIFICATE_DAYS = 397
 LONGEST_COMMON_NAME = 64
 # Readers of a PEM file skip the text before the first certificate (RFC 7468, section 2).
 CA_HEADER = f"# {MARKER} from citus_ca_dir. To update it, run cistern.core.app_env.\n"
+MIGRATION_HEADER = f"# {MARKER}: the login of the database's owner, for migrations. Keep it from the application."
 
 
 @dataclass(frozen=True)
@@ -80,13 +82,11 @@ class Client(Model):
         return sorted(nodes, key=lambda node: node.host not in self["ansible_play_hosts_all"])
 
     @property
-    def reported_database_role(self) -> str:
-        """The application's role according to the primary coordinator, or else a standby. "" if none responded."""
+    def reported_login(self) -> PasswordResult:
+        """The owner's role in use according to the primary coordinator, or else a standby. "" if none responded."""
         loop = self.results.get_even_if_failed(Register.APP_ENV_LOGIN, LoopResult) or LoopResult()
         logins = [records.load(PasswordResult, each, ignore_unknown=True) for each in loop.results]
-        return max(
-            (each for each in logins if each.role), key=lambda each: each.is_primary, default=PasswordResult()
-        ).role
+        return max((each for each in logins if each.role), key=lambda each: each.is_primary, default=PasswordResult())
 
 
 class Application(Client):
@@ -98,7 +98,7 @@ class Application(Client):
         if self.cluster:
             # Password rotation alternates between two roles. If the server is down, keep the role of the current file.
             search = self.results.get(Register.APP_ENV_PRESENT, CommandResult)
-            role = self.reported_database_role or self.cluster.roles[bool(search and search.rc == 0)]
+            role = self.reported_login.role or self.cluster.roles[bool(search and search.rc == 0)]
         caches = self.results.require(Register.CACHE_CHECK, CacheCheck) if self.groups["redis"] else CacheCheck()
         return Services(self.deployments, self.cluster, caches.policies, role)
 
@@ -134,10 +134,8 @@ class Application(Client):
         """Return the options of the module env_file."""
         env = self.env
         files = []
-        if env.ca and self.coordinator:
-            ca = self.coordinator.authority
-            bundle = read_signing_ca(ca.dir, ca.certificate) + read_trusted_cas(ca.dir)
-            files.append(File(env.ca, "", "", "0644", CA_HEADER + bundle))
+        if env.ca:
+            files.append(File(env.ca, "", "", "0644", self._read_citus_cas()))
         if env.policy:
             # Other users have no need to read the key names.
             files.append(File(env.policy.path, "", "", "0640", env.policy.content))
@@ -152,8 +150,36 @@ class Application(Client):
             has_client_key="REDIS_TLS_KEY" in env.generated,
             frozen=self._list_frozen_keys(),
             protected_urls=env.protected_urls,
+            database_login=self._describe_database_login(),
             host=self.host,
             confirm=self.confirmations,
+        )
+
+    def _read_citus_cas(self) -> str:
+        assert self.coordinator
+        ca = self.coordinator.authority
+        return CA_HEADER + read_signing_ca(ca.dir, ca.certificate) + read_trusted_cas(ca.dir)
+
+    def _describe_database_login(self) -> DatabaseLogin | None:
+        env, settings, reported = self.env, self.env.settings, self.reported_login
+        if not self.cluster:
+            return None
+        files = []
+        if env.migration_urls and env.ca:
+            files.append(
+                File(f"{settings.migration_directory}/citus-ca.crt", "root", "root", "0644", self._read_citus_cas())
+            )
+        if env.migration_urls:
+            text = "\n".join([MIGRATION_HEADER, *dotenv.format_lines(env.migration_urls), ""])
+            files.append(File(settings.migration_path, settings.migration_owner, "root", "0400", secret_content=text))
+        uses_data_login = settings.database_user in ("", DATA_ROLES[0])
+        return DatabaseLogin(
+            keys=[key for key in env.database_keys if key in env.values],
+            owner_roles=self.cluster.roles,
+            data_roles=list(DATA_ROLES),
+            is_default=not settings.database_user,
+            is_missing=uses_data_login and bool(reported.role) and not reported.has_data_login,
+            migration_files=files,
         )
 
     def _list_frozen_keys(self) -> list[str]:
@@ -196,7 +222,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "errors": lambda variables: format_all(Application(variables).find_errors()),
     "missing_authorities": lambda variables: Application(variables).find_missing_ca_certificates(),
     "coordinators": lambda variables: Client(variables).list_coordinators_to_query(),
-    "database_role": lambda variables: Client(variables).reported_database_role,
+    "database_role": lambda variables: Client(variables).reported_login.role,
     "database_password": lambda variables: Application(variables).database_password,
     "file": lambda variables: Application(variables).describe_env_file(),
     "database_keys": lambda variables: Application(variables).env.database_keys,

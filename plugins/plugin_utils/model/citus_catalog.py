@@ -56,7 +56,7 @@ def plan_changes(model: ClusterModel) -> CatalogTasks:
         steps=catalog.describe_changes(changes),
         groups={user.name: access.ACCESS_ROLES[user.access] for user in model.node.users},
         # Regardless of the inspection, because a run can create tables and views on a worker.
-        needs_grants=is_writable and bool(grant_statements),
+        needs_grants=is_writable,
         grant_statements=grant_statements,
         extension_statements={name: catalog.build_extension_statement(name) for name in changes.extensions},
     )

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from ...module_utils.citus.access import DATA_ROLES
+from ...module_utils.citus.catalog import CatalogSpec, build_grant_statements
 from ...module_utils.citus.password.spec import PasswordResult
 from ...module_utils.citus.restore.journal import Journal
 from ...module_utils.citus.restore.spec import HbaFiles, RestoreNode, RestorePlan, RestoreResult, RestoreSpec
@@ -216,7 +218,13 @@ class RestoreModel(ServerModel):
             source=self._render_source_files(self.source) if self.source else {},
             plan=plan,
             hba=HbaFiles(self.describe_hba_file(), self.describe_hba_file(is_restoring=True)),
+            repairs=self._list_repairs() if plan else [],
         )
+
+    def _list_repairs(self) -> list[str]:
+        """Return the statements for Cistern's own roles. The run that follows the restore updates citus_users."""
+        catalog = CatalogSpec(database=self.node.database, port=self.node.port, owner=self.node.user)
+        return [self.build_access_repair(), *build_grant_statements(catalog)]
 
     def describe_status(self) -> RestoreStatus:
         if not self.requested_point:
@@ -334,6 +342,9 @@ class RotationModel(ClusterModel):
         if not roles:
             problem = f"The PostgreSQL role {self.check.role} does not exist yet"
             return Finding("CITUS_ROLE_MISSING", problem, "Run cistern.core.citus")
+        if not all(role.has_data_login for role in roles):
+            problem = f"The PostgreSQL role {DATA_ROLES[0]} does not exist yet"
+            return Finding("CITUS_ROLE_MISSING", problem, "Run cistern.core.citus with the current password first")
         if all(role.is_converged for role in roles):
             return Finding(
                 "CITUS_PASSWORD_UNCHANGED",
@@ -347,7 +358,8 @@ class RotationModel(ClusterModel):
                 "An earlier password rotation has not finished, and citus_password has changed since",
                 "Set citus_password back to the new password of that rotation and rerun",
             )
-        if hosts := [host for host in self.groups["redis"] if self._get_cache_warming_user(host) in self.check.roles]:
+        rotated = self.node.application_roles
+        if hosts := [host for host in self.groups["redis"] if self._get_cache_warming_user(host) in rotated]:
             error = Finding(
                 "CITUS_ROTATION_ROLE_SHARED",
                 "uses the application's PostgreSQL role, whose name changes with each password rotation",

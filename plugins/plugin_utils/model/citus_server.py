@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import dataclasses
 import ipaddress
-from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
 
 from ...module_utils.citus import access
+from ...module_utils.citus.access import DATA_ROLES
 from ...module_utils.citus.patroni.spec import PROXY_COMMENT, PatroniSettings, PatroniSpec
 from ...module_utils.citus.server.settings import build_access_query, compute_patroni_parameters
 from ...module_utils.citus.server.spec import Database, ServerSpec
@@ -51,7 +51,6 @@ class Provisioning:
     restarts: list[str]
     # The application's login role that is in use.
     role: str
-    observers: list[str]
     # The descriptions of the pending changes to roles, as far as the inspection could find them.
     corrections: list[str]
     start_file: FileTemplate
@@ -65,14 +64,9 @@ def format_pg_hba_address(address: str) -> str:
         return address
 
 
-def format_hba_rule(rule: HbaRule, roles: Sequence[str]) -> str:
-    """Format one entry of citus_hba as a pg_hba.conf line.
-
-    `roles` lists the application's two PostgreSQL login roles. If the entry names the first role, the line also allows
-    the second, so that the rule still applies after a password rotation.
-    """
-    users = rule.user.split(",")
-    user = ",".join([*users, *(roles[1:] if roles[0] in users else [])])
+def format_hba_rule(rule: HbaRule, node: spec.Node) -> str:
+    """Format one entry of citus_hba as a pg_hba.conf line."""
+    user = ",".join(node.expand_rule_users(rule))
     return "   ".join(filter(None, (rule.type, rule.database, user, rule.address, rule.method, rule.options)))
 
 
@@ -95,7 +89,7 @@ class ServerModel(ClusterModel):
     def mapped_roles(self) -> list[str]:
         """The database roles as which a node may log in to other nodes with its certificate (pg_ident.conf)."""
         users = [rule.user for rule in self.node.hba if rule.method != "reject"]
-        names = ["postgres", *self.node.roles, *users, *(user.name for user in self.node.present_users)]
+        names = ["postgres", *self.node.application_roles, *users, *(user.name for user in self.node.present_users)]
         return signing.deduplicate_names(name for name in names if name != "all")
 
     @property
@@ -112,8 +106,9 @@ class ServerModel(ClusterModel):
             client_networks=self.node.client_networks,
             node_networks=[format_pg_hba_address(node.address) for node in self.nodes],
             mapped_roles=self.mapped_roles,
-            application_roles=self.node.roles,
-            rules=[format_hba_rule(rule, self.node.roles) for rule in self.node.hba],
+            # identity.py reads the owner's name from the last rule.
+            logins=[DATA_ROLES, self.node.roles],
+            rules=[format_hba_rule(rule, self.node) for rule in self.node.hba],
             networks_by_user={user.name: user.networks for user in self.node.present_users},
             has_standbys=self.has_ha,
             is_restoring=is_restoring,
@@ -259,7 +254,7 @@ class ServerModel(ClusterModel):
         )
 
     def build_access_repair(self) -> str:
-        return access.build_repair(build_access_query(self.build_server_spec()))
+        return access.build_repair(build_access_query(self.build_server_spec()), self.observers)
 
     def plan_provisioning(self) -> Provisioning:
         report, facts, is_present, roles = self.report, self.facts, self.is_present, self.list_rotation_states()
@@ -281,7 +276,6 @@ class ServerModel(ClusterModel):
             needs_revert=self.host in pending and any(status.failed for status in statuses if status),
             restarts=[*pending, *self._list_standbys_with_lowered_limits()] if self.node.may_restart else [],
             role=roles[0].active if roles else self.node.user,
-            observers=self.observers,
             corrections=report.database.corrections,
             start_file=self.start_file,
         )

@@ -12,5 +12,7 @@ app_env_owner: ''
 app_env_group: ''
 app_env_restart: ''
 app_env_database_urls: {DATABASE_URL: libpq}
+app_env_database_user: ''
+app_env_migration_owner: root
 app_env_database_sslmode: verify-full
 app_env_doctor_libraries: true

@@ -74,6 +74,21 @@ argument_specs:
           - B(On change:) live. A deleted key is removed from the file.
         type: dict
         default: {DATABASE_URL: libpq}
+      app_env_database_user:
+        description:
+          - The login in the database URLs. V(cistern-data) reads and writes all tables, and defines nothing. The value of C(citus_user) selects
+            the database's owner, for software that defines tables while it runs. The name of an entry in C(citus_users) selects that user.
+          - If empty, the login is V(cistern-data), and a run refuses to replace a URL that has another user.
+          - B(On change:) live. After a deletion, a run fails if the file has another user than V(cistern-data).
+        type: str
+        default: ''
+      app_env_migration_owner:
+        description:
+          - The user that runs migrations on this host. Only that user can read the file with the owner's database URLs, whose path is
+            C(/etc/cistern-migrate) followed by O(app_env_path). It must not be the application's user. If empty, the host gets no such file.
+          - B(On change:) live. If it becomes empty, each run reports the former file until you delete it.
+        type: str
+        default: root
       app_env_database_sslmode:
         description:
           - The C(sslmode) in the database URLs. With C(require), the server's certificate is not verified and no CA certificate is installed.

@@ -23,6 +23,7 @@
     host: "{{ __app_env_file.host }}"
     frozen: "{{ __app_env_file.frozen }}"
     protected_urls: "{{ __app_env_file.protected_urls }}"
+    database_login: "{{ __app_env_file.database_login | default(omit, true) }}"
     confirm: "{{ __app_env_file.confirm }}"
   when: __app_env_certificate.renewal_reason != ''
 

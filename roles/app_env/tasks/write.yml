@@ -7,7 +7,7 @@
       Restore the directory, or run cistern.core.site first to create a new CA. Nothing was changed.
     quiet: true
 
-- name: Query which PostgreSQL role the application currently logs in as  # noqa: no-log-password - the option has no_log, and the items are hosts
+- name: Query which role of the application's pairs is in use  # noqa: no-log-password - the option has no_log, and the items are hosts
   cistern.core.citus_password:
     phase: observe
     database: postgres
@@ -68,6 +68,7 @@
     undeclared_proxies: "{{ lookup('cistern.core.spec', 'proxy.undeclared_units') }}"
     frozen: "{{ __app_env_file.frozen }}"
     protected_urls: "{{ __app_env_file.protected_urls }}"
+    database_login: "{{ __app_env_file.database_login | default(omit, true) }}"
     confirm: "{{ __app_env_file.confirm }}"
     libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written
@@ -88,7 +89,7 @@
   throttle: 1
   # An interrupted rotation may already have written the file.
   when: >-
-    app_env_restart != '' and (__app_env_written is changed or __app_env_certificate.renewal_reason | default('') != ''
+    app_env_restart != '' and (__app_env_written.needs_restart or __app_env_certificate.renewal_reason | default('') != ''
                                or __app_env_written.restart_marker != ''
                                or __cistern_operation | default('') in ['redis_rotate', 'citus_rotate'])
 

@@ -28,7 +28,7 @@ citus_host_config: {}
 citus_database: app
 # Locale of citus_database, which determines how text is sorted and classified (LC_COLLATE and LC_CTYPE).
 citus_locale: C.UTF-8
-# The application's database user (PostgreSQL login role).
+# The PostgreSQL login role that owns the database and runs migrations.
 citus_user: app
 # Networks, in CIDR notation, from which the application may connect with TLS and its password. If empty, it cannot connect over the network.
 citus_client_networks: []

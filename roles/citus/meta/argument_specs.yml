@@ -193,14 +193,14 @@ argument_specs:
         default: C.UTF-8
       citus_user:
         description:
-          - The application's database user (PostgreSQL login role). It owns the database.
+          - The PostgreSQL login role that owns the database and runs migrations. The application logs in as V(cistern-data) by default.
             Each run removes the attributes SUPERUSER, CREATEDB, CREATEROLE, REPLICATION and BYPASSRLS from it.
           - B(On change:) fixed after creation. For another login, use O(citus_users).
         type: str
         default: app
       citus_password:
         description:
-          - Password of the application's database user. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
+          - Password of O(citus_user), from which that of V(cistern-data) is derived. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
           - B(On change:) live. A routine run keeps open sessions, but rejects the old password at once. C(cistern.core.citus_rotate) accepts both until
             the applications have the new one.
         type: str

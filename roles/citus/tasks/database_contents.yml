@@ -1,22 +1,4 @@
 ---
-- name: Create the roles of the exporter and PgBouncer
-  community.postgresql.postgresql_user:
-    name: "{{ __citus_observer }}"
-    role_attr_flags: LOGIN,NOSUPERUSER,NOCREATEDB,NOCREATEROLE
-    login_unix_socket: "{{ __citus_node.socket_dir }}"
-    login_port: "{{ citus_port }}"
-  loop: "{{ __citus_changes.observers }}"
-  loop_control:
-    loop_var: __citus_observer
-
-- name: Grant pg_monitor to the exporter
-  community.postgresql.postgresql_membership:
-    groups: [pg_monitor]
-    target_roles: [cistern-exporter]
-    login_unix_socket: "{{ __citus_node.socket_dir }}"
-    login_port: "{{ citus_port }}"
-  when: "'cistern-exporter' in __citus_changes.observers"
-
 - name: Create the database
   community.postgresql.postgresql_db:
     name: "{{ citus_database }}"
@@ -29,17 +11,13 @@
     login_port: "{{ citus_port }}"
 
 # The settings apply to the sessions that Citus, Patroni, pgBackRest, pg_cron, PgBouncer and the exporter open.
-- name: Store the settings of maintenance sessions, and remove undeclared attributes and memberships
+# Both statements are one transaction, so that no client can ever call the extension's administrative functions.
+- name: Create the Citus extension and the service roles, store their settings, and remove undeclared privileges
   community.postgresql.postgresql_query:
-    query: "{{ lookup('cistern.core.spec', 'citus.access_repair') }}"
+    query:
+      - CREATE EXTENSION IF NOT EXISTS citus
+      - "{{ lookup('cistern.core.spec', 'citus.access_repair') }}"
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
   changed_when: true
-
-- name: Create the Citus extension
-  community.postgresql.postgresql_ext:
-    name: citus
-    login_db: "{{ citus_database }}"
-    login_unix_socket: "{{ __citus_node.socket_dir }}"
-    login_port: "{{ citus_port }}"

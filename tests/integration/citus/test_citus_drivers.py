@@ -101,9 +101,12 @@ def generate(tmp_path, monkeypatch):
     def run(endpoints, authority=AUTHORITY, **own):
         member = {"state": "present", "is_coordinator": True, "group": None}
         nodes = [{**member, "host": f"db{port}", "address": address, "port": port} for address, port in endpoints]
-        cluster = {"coordinator": nodes[0], "nodes": nodes, "database": "postgres", "role": "app", "roles": []}
+        cluster = {"coordinator": nodes[0], "nodes": nodes, "database": "postgres", "role": "app"}
+        cluster["roles"] = ["app", "app_b"]
         hosts = {node["host"]: {"citus_password": PASSWORD, "citus_ca_dir": str(tmp_path)} for node in nodes}
         hosts["app1"] = {"app_env_path": f"{directory}/.env", "app_env_database_urls": KEYS, **own}
+        # The owner's password has the characters that need quoting.
+        hosts["app1"]["app_env_database_user"] = "app"
         services = Services(citus=records.load(CitusCheck, {**cluster, "ha": len(nodes) > 1}))
         file = env_file.build_env_file(local_role.resolve_host_variables("app_env", "app1", hosts), services)
         (directory / "citus-ca.crt").write_text(CA_HEADER + authority.pem())

@@ -52,8 +52,9 @@ def assert_access(nodes, tables):
             ("reader", "EXPLAIN DELETE FROM countries"),
             ("reader", "SELECT rolpassword FROM pg_authid"),
             ("writer", "SELECT rolpassword FROM pg_authid"),
-            ("writer", "TRUNCATE messages"),
+            ("reader", "TRUNCATE messages"),
             ("writer", "DELETE FROM pg_dist_node"),
+            ("writer", "SELECT run_command_on_workers('SELECT 1')"),
         ):
             with pytest.raises(psycopg2.errors.InsufficientPrivilege):
                 node.sql(statement, user=user)
@@ -68,8 +69,7 @@ def test_database_users_can_access_existing_tables_and_tables_and_workers_added_
         assert inspect(node).changes.grants
     grant(cluster)
     assert_access(cluster.nodes, ["messages", "countries"])
-    remote = cluster.sql("SELECT result FROM run_command_on_workers('SELECT current_user')", user="reader")
-    assert remote == [("reader",)] * 2
+    cluster.sql("CREATE TEMPORARY TABLE mine (id int); DROP TABLE mine", user="reader")
 
     for statement in (
         'CREATE SCHEMA "Later"',

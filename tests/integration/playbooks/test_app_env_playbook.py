@@ -36,6 +36,7 @@ def groups(directory, **own):
         "app_env_owner": directory.owner(),
         "app_env_group": directory.group(),
         "app_env_path": f"{directory}/srv/.env",
+        "app_env_migration_owner": "",
     }
     server = {
         "redis_deployment": "cache",
@@ -118,6 +119,8 @@ def test_database_role_of_the_existing_file_is_kept_while_postgresql_is_down(tmp
     node |= {"citus_user": "shop", "citus_password": "sixteen letters.", "citus_ca_dir": str(tmp_path)}
     citus = {"children": {"citus_coordinator": {"hosts": {"db1": node}}}}
     code, output = play(tmp_path, {"app": inventory["app"], "citus": citus})
+    assert code != 0 and "APP_ENV_DATABASE_USER_REQUIRED" in extract_codes(output), output
+    code, output = play(tmp_path, {"app": inventory["app"], "citus": citus}, "-e", "app_env_database_user=shop")
     assert code == 0, output
     found = dotenv.dotenv_values(path)
     assert found["DB"].startswith("postgresql+asyncpg://shop_b:sixteen") and found["DATABASE_URL"] == "sqlite://"

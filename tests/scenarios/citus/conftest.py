@@ -18,7 +18,7 @@ def converge_after_failure(request, playbook, cluster):
     if getattr(request.node, "failed", False):
         for node in cluster.values():
             faults.clear_all_faults(node)
-            node.execute("DROP ROLE IF EXISTS chat_app_b", "postgres")
+            node.execute('DROP ROLE IF EXISTS chat_app_b, "cistern-data_b"', "postgres")
         has_spare = len(states.should_have_shards(cluster["coordinator"])) > 1
         playbook.run(options=states.JOINED if has_spare else ())
 

@@ -12,6 +12,7 @@ JOINED = ["--inventory", str(instances.ROOT / "molecule/citus/joined.yml")]
 SPARE = "worker2"
 CLUSTER_NAME = "15/citus"
 RELOAD = Message("CITUS_RELOAD_CONFIG", CLUSTER_NAME)
+OWNER_ENV = "/etc/cistern-migrate/srv/app/.env"
 NEW_PASSWORD = r"another\one#of$the%database's{}ä|=!"
 VERBOSE = ["-vvv", "--diff"]
 TIMEOUT_SECONDS = 180
@@ -82,9 +83,9 @@ def shard_counts(coordinator):
     return {row["nodename"]: row["n"] for row in found}
 
 
-def database_url(application):
-    """Return DATABASE_URL from the application's .env file."""
-    return application.check_output("sh -c %s", "set -a; . /srv/app/.env; set +a; printenv DATABASE_URL")
+def database_url(application, path="/srv/app/.env"):
+    """Return DATABASE_URL from the application's .env file, or from OWNER_ENV."""
+    return application.check_output("sh -c %s", f"set -a; . {path}; set +a; printenv DATABASE_URL")
 
 
 @contextlib.contextmanager

@@ -1,6 +1,7 @@
 """The database settings in the application's .env file are sufficient to connect, and the database has its locale."""
 
 import psycopg
+import pytest
 import states
 
 
@@ -13,22 +14,25 @@ def test_application_connects_with_database_url(playbook, coordinator, applicati
         "600 ops:ops",
         "644 ops:ops",
     ]
-    url = states.database_url(application)
-    assert psycopg.conninfo.conninfo_to_dict(url) == {
+    assert application.check_output(f"stat --format '%a %U' {states.OWNER_ENV}") == "400 root"
+    url, owner = states.database_url(application), states.database_url(application, states.OWNER_ENV)
+    assert psycopg.conninfo.conninfo_to_dict(owner) == {
         "host": coordinator.vars["citus_address"],
         "port": "5432",
         "user": coordinator.vars["citus_user"],
         "password": coordinator.vars["citus_password"],
         "dbname": coordinator.vars["citus_database"],
         "sslmode": "verify-full",
-        "sslrootcert": "/srv/app/citus-ca.crt",
+        "sslrootcert": "/etc/cistern-migrate/srv/app/citus-ca.crt",
     }
     authority = tmp_path / "ca.crt"
     authority.write_text(application.file("/srv/app/citus-ca.crt").content_string, encoding="utf-8")
     with psycopg.connect(url, sslrootcert=str(authority)) as connection:
         assert connection.execute(
             "SELECT current_user, ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()"
-        ).fetchone() == (coordinator.vars["citus_user"], True)
+        ).fetchone() == ("cistern-data", True)
+        with pytest.raises(psycopg.errors.InsufficientPrivilege):
+            connection.execute("CREATE TABLE mine (id int)")
 
 
 def test_text_is_sorted_by_the_locale_on_all_nodes(cluster):

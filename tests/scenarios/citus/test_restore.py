@@ -42,14 +42,15 @@ def restore(playbook, target="latest", variables=None, **options):
 def password_rotated(playbook, cluster):
     """Rotate the application's password for the duration of the block."""
     # sudo logs the reset, and a later test searches the logs for the password.
-    hashed = cluster["coordinator"].value("SELECT rolpassword FROM pg_authid WHERE rolname = 'chat_app'")
+    query = "SELECT rolpassword FROM pg_authid WHERE rolname = '{}'"
+    hashes = {role: cluster["coordinator"].value(query.format(role)) for role in ("chat_app", "cistern-data")}
     playbook.run({"cistern_target": "chat", "citus_rotate_grace_seconds": 1, **ROTATED}, name="citus_rotate")
     try:
         yield
     finally:
         for node in cluster.values():
-            reset = f"ALTER ROLE chat_app PASSWORD '{hashed}'; DROP ROLE {ROTATED_ROLE}"
-            node.execute(reset, "postgres")
+            for role, hashed in hashes.items():
+                node.execute(f"""ALTER ROLE "{role}" PASSWORD '{hashed}'; DROP ROLE "{role}_b\"""", "postgres")
 
 
 def assert_only_rotated_login_works(cluster):

@@ -11,6 +11,7 @@ from messages import Message
 from states import NEW_PASSWORD
 
 FIRST_ROLE, SECOND_ROLE = "chat_app", "chat_app_b"
+DATA_ROLES = {FIRST_ROLE: "cistern-data", SECOND_ROLE: "cistern-data_b"}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -40,7 +41,8 @@ def rotation(password, grace_seconds=5):
 
 
 def roles_with_password(nodes):
-    query = "SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL"
+    """Return the owner's roles that have a password."""
+    query = "SELECT rolname FROM pg_authid WHERE rolpassword IS NOT NULL AND rolname !~ '^cistern-data'"
     found: set = set()
     for node in nodes:
         found |= {row["rolname"] for row in node.rows(query)} - {user["name"] for user in node.vars["citus_users"]}
@@ -68,13 +70,15 @@ def test_rerun_completes_an_interrupted_password_rotation(playbook, cluster, coo
         )
         assert Message("CITUS_ROTATION_APP_NOT_UPDATED", "repository") in run.messages
         assert roles_with_password(nodes) == {FIRST_ROLE, SECOND_ROLE}
-        kill_when(lambda: SECOND_ROLE in states.database_url(application))
+        kill_when(lambda: DATA_ROLES[SECOND_ROLE] in states.database_url(application))
         kill_when(lambda: coordinator.rows(waiting_for_clients))
-        assert env.options["user"] == SECOND_ROLE
+        assert env.options["user"] == DATA_ROLES[SECOND_ROLE]
         playbook.run(rotation(NEW_PASSWORD, 0), name="citus_rotate")
 
     assert roles_with_password(nodes) == {SECOND_ROLE}
+    assert f"//{SECOND_ROLE}:" in states.database_url(application, states.OWNER_ENV)
     for node in nodes:
+        assert node.value("SELECT rolpassword IS NULL FROM pg_authid WHERE rolname = 'cistern-data'")
         with pytest.raises(psycopg.OperationalError, match="password authentication failed"):
             node.connect()
         with node.connect(user=SECOND_ROLE, password=NEW_PASSWORD) as connection:

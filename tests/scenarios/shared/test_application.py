@@ -35,4 +35,6 @@ def test_app_env_file_has_mode_0600_and_the_app_systemd_units_are_active(hosts):
         path, owner = host_vars.get("app_env_path", "/srv/app/.env"), host_vars["app_env_owner"]
         host = connect_over_ssh(host_vars, host_vars["ansible_host"])
         assert host.check_output(f"stat --format '%U %a' {path}") == f"{owner} 600", name
+        assert host.run(f"runuser -u {owner} -- cat /etc/cistern-migrate{path}").stderr.endswith("denied\n"), name
+        assert "//cistern-data" in host.file(path).content_string, name
         assert host.check_output("systemctl is-active chat.socket chat.service").split() == ["active"] * 2, name

@@ -512,7 +512,7 @@ CLUSTER = {
     "nodes": [COORDINATOR],
     "database": "chat",
     "role": "chat_app",
-    "roles": [],
+    "roles": ["chat_app", "chat_app_b"],
     "ha": False,
 }
 
@@ -525,7 +525,9 @@ CLUSTER = {
     ],
 )
 def test_env_file_contains_the_citus_database_url(mode, options, ca):
-    host, hostvars, deployments = inventory(**({"app_env_database_sslmode": mode} if mode else {}))
+    host, hostvars, deployments = inventory(
+        app_env_database_user="chat_app", **({"app_env_database_sslmode": mode} if mode else {})
+    )
     hostvars["db1"] = {"citus_password": "it's: sixteen/@ lett?rs #"}
     file = build(host, hostvars, deployments, CLUSTER)
     secret = "it%27s%3A%20sixteen%2F%40%20lett%3Frs%20%23"
@@ -582,15 +584,7 @@ def test_env_file_has_only_the_database_url_without_redis():
     host, hostvars, _deployments = inventory()
     hostvars["db1"] = {"citus_password": "sixteen letters."}
     values = build(host, hostvars, {}, CLUSTER).values
-    assert "REDIS_URL" not in values and values["DATABASE_URL"].startswith("postgresql://chat_app:")
-
-
-def test_rejects_application_on_a_citus_machine():
-    """PostgreSQL would fail with `connection requires a valid client certificate`."""
-    host, hostvars, deployments = inventory()
-    hostvars["db1"] = {"citus_password": "sixteen letters.", "ansible_host": hostvars[host]["ansible_host"]}
-    with raises(env_file.InvalidVariables, "APP_ON_DATABASE_HOST", "ansible_host", ["app1", "db1"]):
-        build(host, hostvars, deployments, CLUSTER)
+    assert "REDIS_URL" not in values and values["DATABASE_URL"].startswith("postgresql://cistern-data:")
 
 
 def test_rejects_sslmode_that_allows_plain_text():

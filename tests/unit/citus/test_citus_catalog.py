@@ -72,7 +72,8 @@ def test_pg_hba_admits_declared_users_from_their_networks_and_from_other_citus_n
     files = [file for file in citus_specs.derive("server", variables)["files"] if "/pg_" in file["path"]]
     text = "".join(citus_specs.render(variables, [file]) for file in files)
     assert [" ".join(line.split()) for line in text.splitlines() if "writer" in line] == [
-        "hostssl chat postgres,chat_app,chat_app_b,reader,writer 10.0.0.1/32 cert map=citus",
+        "hostssl chat postgres,chat_app,chat_app_b,cistern-data,cistern-data_b,reader,writer 10.0.0.1/32 "
+        "cert map=citus",
         "hostssl chat writer 10.1.0.0/16 scram-sha-256",
         "local chat writer scram-sha-256",
         "citus citus-node writer",
@@ -97,7 +98,7 @@ def test_all_users_extensions_and_grants_are_planned_if_the_database_does_not_ex
 
 def test_no_user_or_extension_task_runs_if_the_inventory_declares_none():
     plan = citus_specs.derive("catalog", resolve())
-    assert plan["steps"] == [] and not plan["needs_grants"]
+    assert plan["steps"] == [] and "cistern-read" not in str(plan["grant_statements"])
 
 
 def test_installs_the_package_of_an_extension_without_upgrading_the_server():

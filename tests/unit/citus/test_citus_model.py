@@ -52,7 +52,7 @@ def observed(is_due=False, renewal=None, role=ROLE, **more):
 
 def format_hba_rule(entry):
     node = citus_specs.build_node(citus_hba=[entry])
-    return server_model.format_hba_rule(*node.hba, node.roles)
+    return server_model.format_hba_rule(*node.hba, node)
 
 
 IN_SYNC = {host: observed() for host in HOSTS[:3]}
@@ -183,7 +183,10 @@ def test_pg_hba_during_a_restore_blocks_clients_but_allows_citus_nodes():
         state: citus_specs.render(variables, [file], "")
         for state, file in citus_specs.derive("restore", variables)["hba"].items()
     }
-    assert all("postgres,chat_app,chat_app_b,ops   10.0.0.3/32   cert" in text for text in texts.values())
+    assert all(
+        "postgres,chat_app,chat_app_b,cistern-data,cistern-data_b,ops   10.0.0.3/32   cert" in text
+        for text in texts.values()
+    )
     for network in ("192.0.2.0/24", "198.51.100.0/24"):
         assert network in texts["open"] and network not in texts["closed"]
 
@@ -277,7 +280,7 @@ def test_pg_hba_rules_are_rendered_from_inventory_entries(rule, line):
 
 def test_pg_hba_rule_for_the_app_user_covers_both_login_roles_used_in_password_rotation():
     rule = {"user": "ops,chat_app", "address": "10.0.0.0/8", "method": "reject"}
-    line = "hostssl   all   ops,chat_app,chat_app_b   10.0.0.0/8   reject"
+    line = "hostssl   all   ops,chat_app,chat_app_b,cistern-data,cistern-data_b   10.0.0.0/8   reject"
     assert format_hba_rule(rule) == line
 
 

@@ -2,6 +2,7 @@
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import client, scram
+from ansible_collections.cistern.core.plugins.module_utils.citus.access import DATA_ROLES
 from ansible_collections.cistern.core.plugins.module_utils.citus.password import apply
 from ansible_collections.cistern.core.plugins.module_utils.citus.password.observe import Role
 from ansible_collections.cistern.core.plugins.module_utils.citus.password.plan import (
@@ -11,6 +12,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.password.plan i
 from ansible_collections.cistern.core.plugins.module_utils.citus.password.spec import (
     PasswordSpec,
     Rotation,
+    derive_data_password,
     derive_role_names,
 )
 from ansible_collections.cistern.core.plugins.module_utils.citus.password.steps import (
@@ -28,7 +30,12 @@ NO_LOGIN = Role(False, False, False)
 
 
 def have(*states):
-    return {name: state for name, state in zip(ROLES, states) if state}
+    return {name: state for names in (ROLES, DATA_ROLES) for name, state in zip(names, states) if state}
+
+
+def for_both_logins(steps):
+    names = dict(zip(ROLES, DATA_ROLES))
+    return [*steps, *(Message(step.code, names[step.values[0]]) for step in steps)]
 
 
 @pytest.mark.parametrize("role", ["chat_app", "a" * 62, "a" * 63])
@@ -87,7 +94,17 @@ CREATE_A, CREATE_B = (Message("CITUS_ROLE_CREATE", name) for name in ROLES)
     ],
 )
 def test_password_change_sets_the_new_password_and_revokes_the_old_one_only_on_request(states, role, alone, steps):
-    assert plan_password_changes(ROLES, have(*states), role, alone) == steps
+    assert plan_password_changes(ROLES, have(*states), role, alone) == for_both_logins(steps)
+
+
+def test_cluster_without_a_data_login_gets_it_in_the_role_that_matches_the_active_one():
+    roles = dict(zip(ROLES, [NONE, NEW]))
+    assert determine_rotation(ROLES, roles) == Rotation("chat_app_b", "chat_app_b", False, has_data_login=False)
+    assert plan_password_changes(ROLES, roles, "chat_app_b", True) == for_both_logins([CREATE_A, CREATE_B, GIVE_B])[3:]
+
+
+def test_data_password_stays_the_same_in_every_release():
+    assert derive_data_password("chat_app", "sixteen letters.") == "c79673e1bc13c9bbd57e7a64bc724f380997b586"
 
 
 def test_matches_password_against_scram_hash():
@@ -118,7 +135,7 @@ def test_restore_sets_the_current_application_password_on_restored_roles(monkeyp
     for step_type in (AllowLogin, CreateRole, RemovePassword, SetPassword):
         monkeypatch.setattr(step_type, "apply", lambda step, _login: taken.append(step))
     apply.set_password(FakeSession(), ROLES, role, "secret")
-    assert taken == steps
+    assert taken == for_both_logins(steps)
 
 
 @pytest.mark.parametrize(

@@ -58,6 +58,8 @@ def test_citus_paths_follow_the_version_and_cluster_name():
         memberships={
             **{name: [] for name in ("chat_app", "cistern-pgbouncer", "cistern-read-only", "cistern-read-write")},
             "chat_app_b": ["chat_app"],
+            "cistern-data": [],
+            "cistern-data_b": ["cistern-data"],
             "cistern-exporter": ["pg_monitor"],
         },
     )

@@ -61,13 +61,15 @@
     # The service is restarted below, once for all changes.
     app_env_restart: ''
 
-# This uses the application's database role and host, so missing permissions show before the service starts.
-- name: Create missing tables
+# The service's user cannot read the file with the owner's URL.
+- name: Create missing tables as the owner of the database
   ansible.builtin.command:
-    argv: [env, --chdir, "{{ app_env_path | dirname }}", runuser, --user, "{{ app_env_owner }}", --,
+    argv: [runuser, --user, "{{ app_env_migration_owner }}", --, sh, -aec, '. "$0"; exec "$@"', "/etc/cistern-migrate{{ app_env_path }}",
            "{{ __app_example_release }}/venv/bin/python", "{{ __app_example_release }}/migrate.py", "{{ __app_example_release }}/chat.sql"]
+    chdir: /
   register: __app_example_migrated
   changed_when: __app_example_migrated.stdout | default('') != ''
+  when: app_env_migration_owner != ''
 
 - name: Distribute the tables
   cistern.core.citus_table:

@@ -10,7 +10,7 @@ from ...host.steps import require_convergence
 from .. import client
 from .observe import Role, list_client_sessions, read_roles
 from .plan import determine_rotation, plan_password_changes
-from .spec import PasswordResult, PasswordSpec
+from .spec import PasswordResult, PasswordSpec, select_data_role
 from .steps import Login, RoleStep
 
 # A client that connects for each request has no session between requests.
@@ -22,7 +22,11 @@ def run_phase(spec: PasswordSpec, check_mode: bool, begin_changes: Callable[[], 
     if spec.phase == "observe":
         with client.connect(spec) as session:
             rotation = determine_rotation(spec.roles, read_roles(session, spec.roles, spec.password))
-            return PasswordResult(role=rotation.active if rotation else "", is_primary=not session.is_in_recovery())
+            return PasswordResult(
+                role=rotation.active if rotation else "",
+                is_primary=not session.is_in_recovery(),
+                has_data_login=bool(rotation and rotation.has_data_login),
+            )
     if spec.phase == "wait":
         return PasswordResult(old_connections=[] if check_mode else wait_until_old_role_is_unused(spec))
     steps = _converge(spec, check_mode, begin_changes)
@@ -51,7 +55,7 @@ def _converge(spec: PasswordSpec, check_mode: bool, begin_changes: Callable[[], 
 
 
 def set_password(session: client.Session, names: Sequence[str], role: str, password: str) -> None:
-    """Set the password of one of the application's two login roles, and remove the other role's password.
+    """Set the password of one of the owner's two roles and of its data role, and remove those of the others.
 
     `role` names the one that gets the password. If it is "", the role in use is chosen: preferably one that already has
     this password, then one that has any password, then the database owner.
@@ -68,6 +72,7 @@ def wait_until_old_role_is_unused(spec: PasswordSpec) -> list[str]:
     The wait ends earlier if all applications were restarted and the old role has had no sessions for QUIET_SECONDS.
     """
     others, last_seen = [name for name in spec.roles if name != spec.role], 0.0
+    others += [select_data_role(spec.roles, name) for name in others]
     with client.connect(spec) as session:
         for elapsed in wait.poll(spec.grace_seconds, 0.5):
             remaining = list_client_sessions(session, others, spec.nodes)

@@ -5,8 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ..access import DATA_ROLES
 from ..client import Session
 from ..scram import password_matches_scram_hash
+from .spec import derive_data_password
 
 
 @dataclass(frozen=True)
@@ -25,15 +27,17 @@ class _RoleRow:
 
 
 def read_roles(session: Session, names: Sequence[str], password: str) -> dict[str, Role]:
-    """Return those of the roles that exist, by name."""
+    """Return the existing roles of the owner, whose `names` and `password` are given, and of the data login."""
     query = "SELECT rolname, rolcanlogin, rolpassword FROM pg_catalog.pg_authid WHERE rolname = ANY (%s)"
+    passwords = dict.fromkeys(DATA_ROLES, derive_data_password(names[0], password))
+    passwords |= dict.fromkeys(names, password)
     return {
         row.rolname: Role(
             can_login=row.rolcanlogin,
             has_password=row.rolpassword is not None,
-            password_matches=password_matches_scram_hash(password, row.rolpassword),
+            password_matches=password_matches_scram_hash(passwords[row.rolname], row.rolpassword),
         )
-        for row in session.fetch_rows(_RoleRow, query, [list(names)])
+        for row in session.fetch_rows(_RoleRow, query, [list(passwords)])
     }
 
 

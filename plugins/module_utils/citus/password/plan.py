@@ -1,19 +1,25 @@
-"""Plan the changes to the application's two login roles. `names` has the database owner first. Does no I/O."""
+"""Plan the changes to the application's logins. `names` has the owner's two roles. Does no I/O."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from ..access import DATA_ROLES
 from .observe import Role
-from .spec import Rotation
+from .spec import Rotation, select_data_role
 from .steps import AllowLogin, CreateRole, RemovePassword, RoleStep, SetPassword
 
 
 def plan_password_changes(names: Sequence[str], roles: Mapping[str, Role], role: str, alone: bool) -> list[RoleStep]:
-    """Return the steps that set the password of `role`, creating it if necessary.
+    """Return the steps that set the passwords of `role` and of its data role, creating them if necessary.
 
-    If `alone` is true, the steps also remove the other role's password.
+    If `alone` is true, the steps also remove the passwords of the other roles.
     """
+    data_role = select_data_role(names, role)
+    return [*_plan_login(names, roles, role, alone), *_plan_login(DATA_ROLES, roles, data_role, alone)]
+
+
+def _plan_login(names: Sequence[str], roles: Mapping[str, Role], role: str, alone: bool) -> list[RoleStep]:
     steps: list[RoleStep] = [
         AllowLogin(name) if name in roles else CreateRole(name)
         for name in dict.fromkeys([names[0], role])
@@ -33,4 +39,9 @@ def determine_rotation(names: Sequence[str], roles: Mapping[str, Role]) -> Rotat
     with_password = [name for name in names if name in roles and roles[name].has_password]
     active = [*matching, *with_password, *names][0]
     free = [name for name in names if name not in with_password]
-    return Rotation(active, [*matching, *free, ""][0], not plan_password_changes(names, roles, active, alone=True))
+    return Rotation(
+        active=active,
+        next=[*matching, *free, ""][0],
+        is_converged=not plan_password_changes(names, roles, active, alone=True),
+        has_data_login=DATA_ROLES[0] in roles,
+    )

@@ -1,16 +1,22 @@
-"""The application's two login roles. They alternate at each rotation, because a role has only one password.
+"""The application's logins: the owner of the database, and the data login, which only reads and writes tables.
 
-The first role owns the database. The second acts as the first, with the same privileges and object ownership. Except
-during a rotation, only the active role has a password. The first role always has LOGIN, because nodes connect to each
-other as that role with certificates.
+Each login is a pair of roles that alternate at each rotation, because a role has only one password. The second role
+acts as the first, with the same privileges and object ownership. Except during a rotation, only the active role has a
+password. The first role always has LOGIN, because nodes connect to each other as that role with certificates.
+
+The data login's password, and which of its roles is active, follow from the owner's.
 """
 
 from __future__ import annotations
 
+import functools
+import hashlib
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
 from ...host.records import Secret
+from ..access import DATA_ROLES
 from ..spec import Connection
 
 # PostgreSQL's maximum identifier length.
@@ -42,8 +48,9 @@ class Rotation:
     active: str
     # The role to receive a new password. Empty if both have other passwords, which clients may be using.
     next: str
-    # Whether the active role has the requested password and the other has none.
+    # Whether the active role of each login has the requested password, and the other has none.
     is_converged: bool
+    has_data_login: bool = True
 
 
 @dataclass(frozen=True)
@@ -54,9 +61,25 @@ class PasswordResult:
     steps: list[str] = field(default_factory=list)
     role: str = ""
     is_primary: bool = False
+    has_data_login: bool = False
     old_connections: list[str] = field(default_factory=list)
 
 
 def derive_role_names(role: str) -> list[str]:
     """Return the two login roles that alternate in password rotations: `role`, which owns the database, and role_b."""
     return [role, f"{role[: MAX_NAME_LENGTH - 2]}_b"]
+
+
+def select_data_role(owner_roles: Sequence[str], role: str) -> str:
+    """Return the role of the data login that is active together with `role`, which is one of the owner's."""
+    return DATA_ROLES[owner_roles.index(role)]
+
+
+@functools.lru_cache(maxsize=2)
+def derive_data_password(owner: str, password: str) -> str:
+    """Return the data login's password. scrypt makes it slow to test guesses of the owner's `password` against it.
+
+    Every .env file contains the result, so the parameters must never change.
+    """
+    salt = f"cistern data login of {owner}".encode()
+    return hashlib.scrypt(password.encode(), salt=salt, n=2**14, r=8, p=1, dklen=20).hex()

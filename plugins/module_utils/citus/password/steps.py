@@ -5,7 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ...host.safety import HARMLESS, Effect, Hazard, Step
+from ..access import DATA_ROLES
 from ..client import Session
+from .spec import derive_data_password
 
 CHANGES_PASSWORD = Hazard(
     Effect.BLOCKS_WRITES, "Open sessions continue, and the password in the inventory remains valid."
@@ -14,11 +16,18 @@ CHANGES_PASSWORD = Hazard(
 
 @dataclass(frozen=True)
 class Login:
-    """The target of the steps: a session, the role that owns the database, and the password to set."""
+    """The target of the steps: a session, the role that owns the database, and its password."""
 
     session: Session
     owner: str
     password: str = field(repr=False)
+
+    def find_first_role(self, role: str) -> str:
+        """Return the role as which `role` acts, which may be itself."""
+        return DATA_ROLES[0] if role in DATA_ROLES else self.owner
+
+    def derive_password(self, role: str) -> str:
+        return derive_data_password(self.owner, self.password) if role in DATA_ROLES else self.password
 
 
 @dataclass(frozen=True)
@@ -33,8 +42,8 @@ class CreateRole(RoleStep):
         return f"create role {self.role}"
 
     def apply(self, target: Login) -> None:
-        role, owner = map(target.session.quote_identifier, (self.role, target.owner))
-        target.session.execute(f"CREATE ROLE {role} LOGIN" + ("" if role == owner else f" IN ROLE {owner}"))
+        role, first = map(target.session.quote_identifier, (self.role, target.find_first_role(self.role)))
+        target.session.execute(f"CREATE ROLE {role} LOGIN" + ("" if role == first else f" IN ROLE {first}"))
 
 
 class AllowLogin(RoleStep):
@@ -54,10 +63,10 @@ class SetPassword(RoleStep):
         return f"set the password of {self.role} from the inventory"
 
     def apply(self, target: Login) -> None:
-        session = target.session
-        if self.role != target.owner:
-            _make_role_act_as_owner(session, self.role, target.owner)
-        verifier = session.hash_password(self.role, target.password)
+        session, first = target.session, target.find_first_role(self.role)
+        if self.role != first:
+            _make_role_act_as(session, self.role, first)
+        verifier = session.hash_password(self.role, target.derive_password(self.role))
         session.execute(f"ALTER ROLE {session.quote_identifier(self.role)} PASSWORD %s", [verifier])
 
 
@@ -71,12 +80,12 @@ class RemovePassword(RoleStep):
         target.session.execute(f"ALTER ROLE {target.session.quote_identifier(self.role)} PASSWORD NULL")
 
 
-def _make_role_act_as_owner(session: Session, name: str, owner: str) -> None:
-    """Make sessions of a role run as the database owner (SET role), and copy the owner's role settings to it.
+def _make_role_act_as(session: Session, name: str, first: str) -> None:
+    """Make sessions of a role run as the first role of its pair (SET role), and copy that role's settings to it.
 
     The application chooses those settings, so they are copied within the catalog and never become part of a statement.
     """
-    role, source = map(session.quote_identifier, (name, owner))
+    role, source = map(session.quote_identifier, (name, first))
     session.execute("BEGIN")
     session.execute("DELETE FROM pg_db_role_setting WHERE setrole = %s::regrole", [role])
     session.execute(

@@ -231,9 +231,9 @@ class Restore:
             return [Finding("RESTORE_QUERY_FAILED", client.format_error(error))]
 
     def finish(self) -> None:
-        """Complete a restore: set the application's password, let clients connect again and resume backups.
+        """Complete a restore: update the roles, let clients connect again and resume backups.
 
-        The password must be set because the restored data contains the old one.
+        The restored data contains the passwords and privileges of its time, which may be those of an older release.
         """
         if self.plan.has_ha and self.plan.point == FORMER:
             # Not earlier, because after a rollback the other data directory would take the same timeline.
@@ -244,6 +244,9 @@ class Restore:
             if self.plan.has_ha:
                 # The fetch job suspended WAL archiving.
                 session.execute("ALTER SYSTEM RESET archive_command")
+        with self._connect(self.spec.node.database) as session:
+            for statement in self.spec.repairs:
+                session.execute(statement)
         files.write_managed_file(self.spec.hba.open)
         with self._connect() as session:
             session.execute("SELECT pg_catalog.pg_reload_conf()")

@@ -86,6 +86,7 @@ class RestoreSpec:
     plan: Annotated[RestorePlan, OPAQUE] | None = None
     source: Annotated[dict[str, str], NO_LOG] = field(default_factory=dict)
     problems: list[str] = field(default_factory=list)
+    repairs: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

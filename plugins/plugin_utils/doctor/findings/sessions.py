@@ -199,12 +199,12 @@ def _list_limits(node: Node, activity: Activity) -> Iterator[_Limit]:
             size=scope.limit,
             clients=[each for each in backends if name == (each.user if scope.user else each.database)],
             removal=f"ALTER {kind.upper()} {quote_identifier(name)} CONNECTION LIMIT -1",
-            affects_application=scope.user in ("", *node.roles),
+            affects_application=scope.user in ("", *node.application_roles),
         )
 
 
 def _is_pooled(node: Node, clients: Clients) -> bool:
-    users = (*node.roles, *(user.name for user in node.present_users))
+    users = (*node.application_roles, *(user.name for user in node.present_users))
     return bool(node.pgbouncer) and not clients.address and clients.user in users
 
 
@@ -226,7 +226,7 @@ def _list_exhausted_pools(case: Diagnosis, node: Node, activity: Activity) -> It
         return each.state.startswith("idle") and each.least_seconds >= case.limits.blocked_seconds
 
     pooled = [each for each in activity.clients if _is_pooled(node, each)]
-    pools = [[each for each in pooled if each.user == role] for role in node.roles]
+    pools = [[each for each in pooled if each.user == role] for role in node.application_roles]
     limits = [_Limit("citus_pgbouncer_pool_size", node.pgbouncer.pool_size, pool) for pool in pools]
     for limit in (*limits, _Limit("the limit of all PgBouncer pools", node.pgbouncer.capacity, pooled)):
         if _count(limit.clients) >= max(limit.size, 1) and (has_waited or all(map(is_held, limit.clients))):

@@ -46,14 +46,14 @@ def _find_read_only_scopes(node: Node, activity: Activity) -> Cause | None:
     """A session keeps the settings of its role and database, so the fix also ends the existing ones."""
     statements, places = [], []
     for each in activity.read_only:
-        if each.user in ("", *node.roles):
+        if each.user in ("", *node.application_roles):
             role = f"ROLE {quote_identifier(each.user)}" if each.user else ""
             database = f"DATABASE {quote_identifier(each.database)}" if each.database else ""
             places.append(" IN ".join(filter(None, (role, database))) or "ROLE ALL")
             statements.append(f"ALTER {places[-1]} RESET {READ_ONLY}")
     if not statements:
         return None
-    sessions = format_termination(f"usename IN ({', '.join(map(quote_literal, node.roles))})")
+    sessions = format_termination(f"usename IN ({', '.join(map(quote_literal, node.application_roles))})")
     evidence = {"set for": ", ".join(places), "recovery": "The fix also ends the application's read-only sessions."}
     return Cause(evidence, format_psql(node, f"SET {READ_ONLY} = off", *statements, sessions))
 

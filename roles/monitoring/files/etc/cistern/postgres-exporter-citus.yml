@@ -52,7 +52,7 @@ citus_connections:
     UNION ALL SELECT 'database', (SELECT count(*) FROM clients WHERE datid = d.oid), CASE WHEN datallowconn THEN datconnlimit ELSE 0 END
     FROM pg_database d WHERE datname = current_database()
     UNION ALL SELECT 'role', (SELECT count(*) FROM clients WHERE usesysid = r.oid), rolconnlimit FROM pg_roles r, pg_database d
-    WHERE datname = current_database() AND NOT rolsuper AND pg_has_role(r.oid, datdba, 'MEMBER'))
+    WHERE datname = current_database() AND NOT rolsuper AND (pg_has_role(r.oid, datdba, 'MEMBER') OR starts_with(rolname, 'cistern-data')))
     SELECT setting, max(CASE allowed WHEN 0 THEN 1 ELSE used::float8 / allowed END) AS usage_ratio FROM limits WHERE allowed >= 0 GROUP BY 1
   metrics:
     - setting: {usage: LABEL, description: The connection limit}
