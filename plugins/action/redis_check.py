@@ -5,6 +5,8 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator
 
+from ansible.module_utils.common.validation import check_type_list
+
 from ..module_utils.host import records
 from ..module_utils.host.findings import Finding
 from ..plugin_utils.common.check import (
@@ -39,6 +41,8 @@ class ActionModule(InventoryCheck):
             excluded=list_excluded_hosts(self.vars),
             applies_changes=self.will_apply_tagged_tasks(("redis", "redis_configure", "redis_sentinel")),
             tags=self.select_tags(TAGS),
+            includes_backups=bool(self.select_tags(["redis_backup"])),
+            confirmed=[*map(str, check_type_list(self.vars.get("cistern_confirm") or []))],
         )
         self._check = Check(self.inventory, request)
         yield from self._check.find_problems()

@@ -10,6 +10,8 @@ options:
   cache: {description: Cache jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   backup: {description: Redis backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
   node_backup: {description: Citus backup jobs. Takes the options of M(cistern.core.systemd_units)., type: dict}
+  backup_directory: {description: A Redis backup repository that is a directory., type: dict}
+  node_backup_directory: {description: A Citus backup repository that is a directory., type: dict}
   pgbouncer: {description: PgBouncer. Takes the options of M(cistern.core.systemd_units)., type: dict}
   exporters: {description: Monitoring services. Takes the options of M(cistern.core.systemd_units)., type: dict}
   firewall: {description: Firewall rules. Takes the options of M(cistern.core.systemd_units)., type: dict}

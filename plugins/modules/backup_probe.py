@@ -1,7 +1,7 @@
 #!/usr/bin/python
 """Test changed backup settings before they replace those of the host."""
 
-from ..module_utils.backup.probe import probe_changed_settings
+from ..module_utils.backup.probe import find_unmounted_directory, probe_changed_settings
 from ..module_utils.backup.probe_spec import ProbeOptions
 from ..module_utils.host.module import AnsibleModule, run_main
 
@@ -36,9 +36,10 @@ options:
       location: {description: The repository's location without credentials., type: str, required: true}
       series: {description: The restic host name or the pgBackRest stanza., type: str, required: true}
       directory: {description: The directory of a local repository., type: str, default: ''}
-      state_file: {description: The file in which Redis backup jobs record their repository., type: str, default: ''}
+      state_file: {description: The file in which the jobs record their repository., type: str, default: ''}
+      deployment: {description: The deployment or database., type: str, default: ''}
   create: {description: Whether to create a missing remote restic repository., type: bool, default: false}
-  enforce: {description: Whether to fail on an error., type: bool, default: false}
+  enforce: {description: Whether to fail on an error or a missing mount., type: bool, default: false}
   print_warnings: {description: Whether to print the warnings., type: bool, default: false}
 """
 EXAMPLES = r"""
@@ -57,7 +58,8 @@ OPTIONS = ProbeOptions
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     options = module.options
-    findings = probe_changed_settings(options.repository, create=options.create and not module.check_mode)
+    unmounted = find_unmounted_directory(options.repository) if options.enforce else []
+    findings = unmounted or probe_changed_settings(options.repository, create=options.create and not module.check_mode)
     for finding in findings:
         if options.enforce and finding.is_critical:
             module.fail_json(finding)

@@ -33,6 +33,8 @@ facts: {description: "The host's operating system, memory, packages and files.",
 cache: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 node_backup: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
+backup_directory: {description: The directory's content and volume., type: dict, returned: when requested}
+node_backup_directory: {description: The directory's content and volume., type: dict, returned: when requested}
 pgbouncer: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 exporters: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}
 firewall: {description: "C(differs), C(notes), C(health).", type: dict, returned: when requested}

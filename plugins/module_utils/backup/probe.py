@@ -13,7 +13,8 @@ import os
 import re
 from collections.abc import Iterator, Mapping
 
-from ..host import files, fs
+from ..host import backup_repository, files, fs
+from ..host.backup_repository import describe_lost_repository, parse_object, read_used_location
 from ..host.findings import Finding
 from ..host.formatting import format_count
 from .errors import BackupFailed, Locked, NoRepository
@@ -42,12 +43,18 @@ def probe_changed_settings(spec: ProbeSpec, create: bool = False) -> list[Findin
     try:
         if _is_new_directory(spec, tool.marker):
             _check_directory_can_be_created(spec)
-            _check_repository_is_not_lost(spec, "the directory is missing or empty")
+            _check_repository_is_not_lost(spec)
         elif tool.test(new):
             return []
     except (BackupFailed, OSError, ValueError) as error:
         return [_describe_failure(spec, Finding.from_error("BACKUP_FAILED", error))]
     return _warn_about_backups_left_behind(spec, tool, old)
+
+
+def find_unmounted_directory(spec: ProbeSpec) -> list[Finding]:
+    """Return an error if the repository's volume is not mounted. A playbook may install the jobs without inspection."""
+    mount_point = spec.directory and backup_repository.find_unmounted_volume(spec.directory)
+    return [backup_repository.describe_unmounted_repository(spec.location, mount_point)] if mount_point else []
 
 
 def _describe_failure(spec: ProbeSpec, cause: Finding) -> Finding:
@@ -66,7 +73,7 @@ def _describe_failure(spec: ProbeSpec, cause: Finding) -> Finding:
 
 
 def _warn_about_backups_left_behind(spec: ProbeSpec, tool: _Probe, old: Settings) -> list[Finding]:
-    previous = _parse_object(fs.read_text_or_empty(spec.job_file)).get(tool.location_key, "the previous repository")
+    previous = parse_object(fs.read_text_or_empty(spec.job_file)).get(tool.location_key, "the previous repository")
     try:
         names = tool.list_backups(old)
         left = f"{format_count(len(names), 'backup')} (newest: {names[-1]})" if names else "any existing backups"
@@ -109,28 +116,10 @@ def _check_directory_can_be_created(spec: ProbeSpec) -> None:
         raise BackupFailed(Finding("BACKUP_ACCESS_DENIED", problem))
 
 
-def _check_repository_is_not_lost(spec: ProbeSpec, detail: str) -> None:
+def _check_repository_is_not_lost(spec: ProbeSpec) -> None:
     """Raise BackupFailed if the jobs have used the missing repository. It may be unmounted, with another password."""
-    with fs.as_user(spec.user):
-        state = fs.read_text_or_empty(spec.state_file) if spec.state_file else ""
-    if _parse_object(state).get("repository") == spec.location:
-        raise BackupFailed(
-            Finding(
-                "BACKUP_REPOSITORY_LOST",
-                f"this host has used the repository before, but {detail}",
-                f"Correct the credentials, or recover the repository. To start with an empty one, delete "
-                f"{spec.state_file} on each host of the deployment",
-            )
-        )
-
-
-def _parse_object(text: str) -> dict[str, object]:
-    """Return a JSON object that may follow a comment, or {} if the text is anything else."""
-    try:
-        found = json.loads("\n".join(files.strip_comments(text)))
-    except ValueError:
-        return {}
-    return found if isinstance(found, dict) else {}
+    if spec.state_file and read_used_location(spec.user, spec.state_file, spec.job_file) == spec.location:
+        raise BackupFailed(describe_lost_repository(spec.location, spec.deployment, spec.variable.partition("_")[0]))
 
 
 def build_launcher(user: str) -> list[str]:
@@ -187,7 +176,7 @@ class _ResticProbe(_Probe):
         self._create = create
 
     def select_access(self, settings: Settings) -> object:
-        return {**settings, "repository.json": {**_parse_object(settings["repository.json"]), "cluster_password": ""}}
+        return {**settings, "repository.json": {**parse_object(settings["repository.json"]), "cluster_password": ""}}
 
     def list_backups(self, settings: Settings) -> list[str]:
         with self._open(settings) as restic:
@@ -200,8 +189,8 @@ class _ResticProbe(_Probe):
                 return bool(self._list_snapshots(restic))
             except Locked:
                 return bool(self._list_snapshots(restic, "--no-lock"))
-            except NoRepository as error:
-                _check_repository_is_not_lost(self.spec, Finding.from_error("BACKUP_FAILED", error).problem)
+            except NoRepository:
+                _check_repository_is_not_lost(self.spec)
                 if self._create and not self.spec.directory:
                     restic.create_repository()
                 return False
@@ -235,12 +224,13 @@ class _PgBackRestProbe(_Probe):
             return [each.label for each in pgbackrest.info().get(self.spec.series, Stanza()).backups]
 
     def test(self, settings: Settings) -> bool:
-        has_backups = bool(self.list_backups(settings))
         name = f"cistern-probe-{os.urandom(6).hex()}"
         with self._open(settings) as pgbackrest:
+            if not (stanzas := pgbackrest.info()):
+                _check_repository_is_not_lost(self.spec)
             for command in ("repo-put", "repo-rm"):
                 pgbackrest.call(command, seconds=TIMEOUT_SECONDS, stanza=False, path=name)
-        return has_backups
+        return bool(stanzas.get(self.spec.series, Stanza()).backups)
 
     @contextlib.contextmanager
     def _open(self, settings: Settings) -> Iterator[PgBackRest]:

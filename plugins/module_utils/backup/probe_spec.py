@@ -26,6 +26,7 @@ class ProbeSpec:
     series: str
     directory: str = ""
     state_file: str = ""
+    deployment: str = ""
 
 
 @dataclass(frozen=True)

@@ -240,7 +240,8 @@ def _classify_error(text: str, operation: str) -> BackupFailed:
             Finding(
                 "BACKUP_REPOSITORY_MISSING",
                 f"the repository does not exist (restic {operation}: {detail})",
-                "Check the repository's location. If it is new, run cistern.core.redis to initialize it",
+                "Check its location, and that its volume is mounted. If it was emptied, see "
+                "docs/alerts/RedisBackupRepositoryUnreachable.md",
             )
         )
     for pattern, kind, meaning in KNOWN_ERRORS:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ..host import facts, fs, packages
+from ..host.backup_repository import DirectoryState, observe_directory
 from ..host.facts import Facts
 from ..host.findings import Finding
 from ..host.safety import describe_steps
@@ -35,6 +36,8 @@ class HostObservation:
     cache: Drift | None = None
     backup: Drift | None = None
     node_backup: Drift | None = None
+    backup_directory: DirectoryState | None = None
+    node_backup_directory: DirectoryState | None = None
     pgbouncer: Drift | None = None
     exporters: Drift | None = None
     firewall: Drift | None = None
@@ -54,6 +57,8 @@ def observe_host(request: HostRequest) -> HostObservation:
         cache=detect_unit_drift(request.cache),
         backup=detect_unit_drift(request.backup),
         node_backup=detect_unit_drift(request.node_backup),
+        backup_directory=observe_directory(request.backup_directory),
+        node_backup_directory=observe_directory(request.node_backup_directory),
         pgbouncer=detect_unit_drift(request.pgbouncer),
         exporters=detect_unit_drift(request.exporters, validates=True),
         firewall=detect_unit_drift(request.firewall, validates=True),

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Annotated
 
+from ..host.backup_repository import DirectorySpec
 from ..host.claims.spec import Claims
 from ..host.files import File
 from ..host.haproxy import ProxiedDeployment
@@ -87,6 +88,8 @@ class HostRequest:
     cache: UnitsSpec | None = None
     backup: UnitsSpec | None = None
     node_backup: UnitsSpec | None = None
+    backup_directory: Annotated[DirectorySpec, OPAQUE] | None = None
+    node_backup_directory: Annotated[DirectorySpec, OPAQUE] | None = None
     pgbouncer: UnitsSpec | None = None
     exporters: UnitsSpec | None = None
     firewall: UnitsSpec | None = None

@@ -13,11 +13,13 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.citus.restore import journal
+from ...module_utils.host.backup_repository import format_confirmation
 from ...module_utils.host.claims.spec import Claims
 from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.host.packages import Package
 from ..ansible_compat import Variables
 from ..common import certificates
+from ..common.backup_directories import find_missing_directories, rate_for_run
 from ..common.check import (
     find_hosts_that_skipped_role,
     is_tolerated,
@@ -241,6 +243,7 @@ class _Hosts:
             *self._find_resource_problems(self.result.claims),
             *self._find_node_errors(),
             *self._report_backup_probes(),
+            *self._find_missing_repository(),
             *self._find_deleted_proxies(),
             *(self._find_broken_exporters() if self.request.operation in ("", "citus_restart") else ()),
             *opt_in.find_services_installed_without_opt_in(
@@ -334,8 +337,9 @@ class _Hosts:
         ):
             return False
         primaries = groups.select_primaries(self.result.nodes, self.reports)
+        is_new = format_confirmation(self.cluster.database) in self.request.confirmed
         return any(
-            (each.coverage and each.coverage.differs)
+            (each.coverage and (each.coverage.differs or is_new))
             or any(found.code == "BACKUP_REPOSITORY_CHANGED" for found in each.node_backup_probe)
             for each in (self.observed[node.host] for node in primaries if node.host in self.reports)
         )
@@ -437,6 +441,12 @@ class _Hosts:
         if self.request.operation == "citus_switchover":
             return []
         return merge_by_host((found, host) for host, each in self.observed.items() for found in each.node_backup_probe)
+
+    def _find_missing_repository(self) -> list[Finding]:
+        states = {host: found for host, each in self.observed.items() if (found := each.node_backup_directory)}
+        sets_up = not self.request.operation and "citus_backup" in self.request.tags
+        errors = find_missing_directories(states, self.cluster.database, "citus", self.request.confirmed)
+        return merge_by_host((rate_for_run(error, "citus", sets_up), host) for error, host in errors)
 
     def _check_authority(self, etcd_reports: Mapping[str, EtcdDrift], excluded_members: set[str]) -> Iterator[Finding]:
         """Yield the findings about a lost, new or replaced CA. A switchover needs no CA, and may be urgent."""

@@ -10,6 +10,7 @@ from ...module_utils.backup.citus.spec import BackedUpNode, CitusJobConfig, Coor
 from ...module_utils.backup.probe_spec import ProbeSpec, SettingsFile
 from ...module_utils.citus.coverage import CoverageSpec
 from ...module_utils.citus.spec import SOCKET_DIR
+from ...module_utils.host.backup_repository import DirectorySpec, format_confirmation
 from ...module_utils.host.findings import Finding
 from ...module_utils.units.spec import Check, Unit, UnitsSpec
 from ..citus import backup
@@ -87,6 +88,11 @@ class BackupModel:
         return backup.get_local_directory(self.settings) if self.settings else ""
 
     @property
+    def starts_new_repository(self) -> bool:
+        """Whether the operator has confirmed that the repository was emptied or replaced."""
+        return format_confirmation(self.node.database) in map(str.strip, self.cluster.confirmations)
+
+    @property
     def writable_paths(self) -> list[str]:
         """The directories that archive_command writes. It uses the lock and spool directories with archive-async."""
         if not self.settings:
@@ -136,6 +142,21 @@ class BackupModel:
             location=backup.describe_repository(self.settings),
             series=self.stanza,
             directory=self.repository_dir,
+            state_file="" if self.starts_new_repository else self._state_path,
+            deployment=self.node.database,
+        )
+
+    def describe_directory(self) -> DirectorySpec | None:
+        """Return None unless the repository is a directory."""
+        if not (self.settings and self.repository_dir):
+            return None
+        return DirectorySpec(
+            path=self.repository_dir,
+            index="archive",
+            user="postgres",
+            location=backup.describe_repository(self.settings),
+            state_file=self._state_path,
+            job_file=self._job_path,
         )
 
     def describe_coverage(self) -> CoverageSpec | None:
@@ -153,8 +174,11 @@ class BackupModel:
         """Return the backup services and timers."""
         files, checks, prefix = self._list_service_files(), [], self.node.backup_unit
         schedules = self._list_schedules(self.settings) if self.settings else {}
+        forgotten = [self._state_path] if self.settings and self.starts_new_repository else []
+        files += [build_file_spec(path, absent=True) for path in forgotten]
         # This unit comes first, so that no timer starts if the stanza cannot be created.
-        units = [Unit(f"{prefix}-stanza.service", [self.config_path], absent=not self.settings)]
+        stanza = f"{prefix}-stanza.service"
+        units = [Unit(stanza, [self.config_path, f"{UNIT_DIR}/{stanza}", *forgotten], absent=not self.settings)]
         for operation, description in TIMERS.items():
             name, calendar = f"{prefix}@{operation}.timer", schedules.get(operation, "")
             path, values = f"{UNIT_DIR}/{name}", {"description": description, "calendar": calendar}

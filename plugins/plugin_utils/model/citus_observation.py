@@ -15,6 +15,7 @@ from ...module_utils.citus.server.spec import ServerSpec
 from ...module_utils.citus.spec import Connection
 from ...module_utils.citus.tables.spec import TablesSpec
 from ...module_utils.etcd.spec import EtcdSpec
+from ...module_utils.host.backup_repository import DirectorySpec
 from ...module_utils.host.claims.spec import Claims
 from ...module_utils.units.spec import UnitsSpec
 from ..citus.observation import Requirements, choose_health_check_host
@@ -46,6 +47,7 @@ class Request:
     pgbouncer: UnitsSpec | None = None
     node_backup: UnitsSpec | None = None
     node_backup_probe: ProbeSpec | None = None
+    node_backup_directory: DirectorySpec | None = None
     coverage: CoverageSpec | None = None
     etcd: EtcdSpec | None = None
     needs_changes: dict[str, Requirements | None] = field(default_factory=dict)
@@ -100,6 +102,7 @@ def _build_node_request(model: ServerModel) -> Request:
         pgbouncer=citus_pgbouncer.build_units_spec(model) if has_pgbouncer else None,
         node_backup=model.backup.build_units_spec() if model.is_backed_up else None,
         node_backup_probe=model.backup.describe_probe(),
+        node_backup_directory=model.backup.describe_directory(),
         coverage=model.backup.describe_coverage(),
         needs_changes={"node": requirements},
     )

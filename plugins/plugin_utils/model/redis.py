@@ -162,6 +162,7 @@ def build_host_inspection_options(variables: HostVariables) -> dict[str, object]
         if instance.is_backed_up:
             request["backup"], requirements["backup"] = instance.describe_systemd_units(), {}
             request["backup_probe"] = instance.describe_probe()
+            request["backup_directory"] = instance.describe_directory()
         else:
             requirements["backup_left"] = {"unit": instance.job_unit}
     return {**request, "needs_changes": requirements}

@@ -18,6 +18,7 @@ from ...module_utils.backup.redis.job import Access, AofLocation, Config
 from ...module_utils.backup.timestamps import format_timestamp
 from ...module_utils.cache.key_patterns import Pattern
 from ...module_utils.host import records
+from ...module_utils.host.backup_repository import DirectorySpec, format_confirmation
 from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.host.formatting import format_spelling_hint
 from ...module_utils.redis import backups
@@ -106,6 +107,15 @@ class Backup(RedisInstance):
         return self.spec.backup is not None and self.spec.backup.repository.startswith("/")
 
     @property
+    def _state_path(self) -> str:
+        return f"{self.state_directory}/facts.json"
+
+    @property
+    def _starts_new_repository(self) -> bool:
+        """Whether the operator has confirmed that the repository was emptied or replaced."""
+        return format_confirmation(self.spec.deployment) in map(str.strip, self.confirmations)
+
+    @property
     def nodes(self) -> list[Node]:
         """All Redis instances of this host's deployment, or only this host's instance in standalone mode."""
         return self.deployment.nodes if self.spec.mode.linked else [self.node]
@@ -181,9 +191,11 @@ class Backup(RedisInstance):
             files.append(build("/etc/tmpfiles.d/cistern-report.conf", "tmpfiles.d/cistern-report.conf"))
         else:
             files.append(build_file_spec(self._metrics_path, absent=True))
+        forgotten = [build_file_spec(self._state_path, absent=True)] if backup and self._starts_new_repository else []
+        files += forgotten
         # The first unit creates the repository. If it fails, no timer starts.
         services = [
-            Unit(f"{self.job_unit}-repository.service", [file.path for file in secrets], absent=not backup),
+            Unit(f"{self.job_unit}-repository.service", [file.path for file in secrets + forgotten], absent=not backup),
             *(Unit(os.path.basename(file.path), [file.path], absent=file.absent) for file in timers),
         ]
         if not backup:
@@ -222,7 +234,21 @@ class Backup(RedisInstance):
             location=job.repository,
             series=job.series,
             directory=backup.repository if self.has_local_repository else "",
-            state_file=f"{self.state_directory}/facts.json",
+            state_file="" if self._starts_new_repository else self._state_path,
+            deployment=job.deployment,
+        )
+
+    def describe_directory(self) -> DirectorySpec | None:
+        """Return None unless the repository is a directory."""
+        if not (self.spec.backup and self.has_local_repository):
+            return None
+        return DirectorySpec(
+            path=self.spec.backup.repository,
+            index="keys",
+            user=USER,
+            location=self.spec.backup.repository,
+            state_file=self._state_path,
+            job_file=self._job_path,
         )
 
     def describe_units_to_install(self) -> UnitsSpec:

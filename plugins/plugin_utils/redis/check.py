@@ -12,6 +12,7 @@ from ...module_utils.host.claims.spec import Claims
 from ...module_utils.host.findings import Finding
 from ...module_utils.redis import modes
 from ...module_utils.redis.inspection.spec import RedisObservation
+from ..common.backup_directories import find_missing_directories, rate_for_run
 from ..common.check import require_tags
 from ..common.client_cas import check_redis_and_citus_use_separate_cas
 from ..common.hostvars import Inventory
@@ -75,6 +76,9 @@ class Request:
     applies_changes: bool = True
     # Those of TAGS that the run includes.
     tags: Collection[str] = TAGS
+    # Whether the run includes the tag redis_backup, and the names in cistern_confirm.
+    includes_backups: bool = True
+    confirmed: Collection[str] = ()
 
 
 class Check:
@@ -203,6 +207,7 @@ class Check:
             yield from start_risks.find_starts_without_late_members(covered, observed)
         yield from self._clusters.findings
         yield from self._find_skipped_prerequisites()
+        yield from self._find_missing_repositories()
         yield from opt_in.find_services_installed_without_opt_in(self.inventory, self._acting, [request.observed])
         yield from start_risks.find_data_loss_risks_on_start(covered, observed)
         yield from start_risks.find_split_brain_errors(covered, observed)
@@ -224,6 +229,16 @@ class Check:
         yield from rollout.find_unsafe_changes(self.spec, covered, observed, request.excluded, restarted, proxied)
         if not restarted:
             yield from self._find_deleted_proxies(proxied)
+
+    def _find_missing_repositories(self) -> list[Finding]:
+        sets_up = not self.request.operation and self.request.includes_backups
+        found: list[Finding] = []
+        for name, deployment in self._covered.items():
+            results = {host: self._observed.get(host) for host in deployment.instance_hosts}
+            states = {host: each.backup_directory for host, each in results.items() if each and each.backup_directory}
+            errors = find_missing_directories(states, name, "redis", self.request.confirmed)
+            found += (affect(rate_for_run(error, "redis", sets_up), [host]) for error, host in errors)
+        return merge_hosts(found, self.spec.instances)
 
     def _find_deleted_proxies(self, proxied: Collection[str]) -> Iterator[Finding]:
         for name, each in self._covered.items():

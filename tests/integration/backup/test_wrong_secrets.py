@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import os
 import threading
 from dataclasses import replace
 from pathlib import Path
@@ -111,7 +112,7 @@ class CitusWithBackups:
         (self.node.directory / "job.json").write_text("# Header\n" + json.dumps({"shown": f"posix:{self.repository}"}))
         cluster.run("citus_node")
         for operation in ("stanza", "full"):
-            run_job(cluster, self.node, operation)
+            run_job(cluster, self.node, operation, shown=f"posix:{self.repository}")
 
     def describe_probe(self, changes):
         node = citus_specs.build_node(citus_backup=self.settings | changes)
@@ -125,12 +126,13 @@ class CitusWithBackups:
             location=backup.describe_repository(node.backup),
             series=self.node.name,
             directory=backup.get_local_directory(node.backup),
+            state_file=str(self.node.directory / "facts.json"),
         )
 
     def assert_works(self):
         self.node.restart()
         assert self.node.sql("SELECT 1")
-        assert run_job(self.cluster, self.node, "differential").name
+        assert run_job(self.cluster, self.node, "differential", shown=f"posix:{self.repository}").name
 
 
 @pytest.fixture(scope="module")
@@ -242,12 +244,18 @@ def test_moved_repository_is_accepted_and_unchanged_settings_are_not_tested(requ
         moved.rename(target.repository)
 
 
-def test_password_is_not_replaced_while_the_repository_is_missing(redis_backup, try_settings):
-    moved = redis_backup.repository.rename(redis_backup.repository.with_name("unmounted"))
+@pytest.mark.parametrize("has_mount_point", [False, True])
+@pytest.mark.parametrize("name", ["redis_backup", "citus_backup"])
+def test_password_is_not_replaced_while_the_repository_is_missing(request, try_settings, name, has_mount_point):
+    target = request.getfixturevalue(name)
+    moved = target.repository.rename(target.repository.with_name("unmounted"))
     try:
-        assert try_settings(redis_backup, password=WRONG) == [Message("BACKUP_REPOSITORY_LOST")]
+        if has_mount_point:
+            target.repository.mkdir()
+            os.chown(target.repository, moved.stat().st_uid, -1)
+        assert try_settings(target, password=WRONG) == [Message("BACKUP_REPOSITORY_LOST")]
     finally:
-        moved.rename(redis_backup.repository)
+        moved.rename(target.repository)
 
 
 def test_read_only_repository_is_refused(citus_backup, try_settings):

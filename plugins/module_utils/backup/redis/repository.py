@@ -6,6 +6,7 @@ import os
 from dataclasses import replace
 
 from ...host import fs, wait
+from ...host.backup_repository import describe_lost_repository
 from ...host.findings import Finding
 from ...host.programs import JobResult
 from ..errors import BackupFailed
@@ -26,14 +27,7 @@ def main(job: Job) -> JobResult:
         if not known and not _wait_for_repository_creation(job) and job.restic.create_repository():
             message = Finding.step("BACKUP_CREATE_REPOSITORY", f"created repository {repository}")
         elif not job.restic.repository_exists():
-            raise BackupFailed(
-                Finding(
-                    "BACKUP_REPOSITORY_LOST",
-                    f"repository {repository} and its backups have disappeared. Recover the repository",
-                    f"To start with an empty repository instead, delete {job.path('facts.json')} on each host of the "
-                    "deployment and run cistern.core.redis",
-                )
-            )
+            raise BackupFailed(describe_lost_repository(repository, job.config.deployment, "redis"))
         job.update_state(lambda state: replace(state, repository=repository))
     return JobResult(message)
 
