@@ -1,8 +1,9 @@
 """A Citus backup job with a fake repository and a fake database connection."""
 
 import contextlib
+import json
 
-from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job
+from ansible_collections.cistern.core.plugins.module_utils.backup.citus import job, point, wal_gap
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus.spec import CitusJobConfig
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from fake_session import FakeSession
@@ -31,6 +32,15 @@ DEFAULT_JOB_SETTINGS = {
 }
 
 
+def answer_wal_queries(statement, _parameters=None, timeline=1):
+    """Answer as a primary that has archived the segments before the ninth."""
+    if point.POSITION_QUERY in statement:
+        return json.dumps(
+            {"timeline": f"{timeline:08X}", "lsn": "0/9000028", "history": "1\t0/5000000" * (timeline - 1)}
+        )
+    return f"{timeline:08X}{9:016X}" if statement == wal_gap.PENDING_QUERY else False
+
+
 class Job(job.Job):
     """Uses the real code for state files, locks and requests. database() yields `session`."""
 
@@ -43,7 +53,11 @@ class Job(job.Job):
             **overrides,
         }
         super().__init__(records.load(CitusJobConfig, settings), str(directory), str(directory / "state"))
-        self.pgbackrest, self.operation, self.session = repository, operation, session or FakeSession()
+        self.pgbackrest, self.operation, self.session = (
+            repository,
+            operation,
+            session or FakeSession(answer_wal_queries),
+        )
 
     @contextlib.contextmanager
     def database(self):

@@ -1,5 +1,7 @@
 """A fake pgBackRest repository, with the `info --output=json` format of version 2.45."""
 
+import json
+
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NoRepository
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import parse_stanza
 
@@ -27,7 +29,8 @@ def make_stanza(name, *backups, code=0, message="ok"):
     """Return a node's stanza entry. A `code` above 2 means that it is unreadable, and `message` gives the reason."""
     repository = {"cipher": "aes-256-cbc", "key": 1, "status": {"code": code, "message": message}}
     status = {"code": code, "message": "other" if code == 99 else message}
-    return {"name": name, "backup": list(backups), "archive": [], "db": [], "repo": [repository], "status": status}
+    archive = [{"database": {"id": 1, "repo-key": 1}, "id": "15-1", "max": None, "min": None}]
+    return {"name": name, "backup": list(backups), "archive": archive, "db": [], "repo": [repository], "status": status}
 
 
 class Repository:
@@ -41,7 +44,16 @@ class Repository:
             raise self.fails["info"]
         return {each["name"]: parse_stanza(each) for each in self.found}
 
-    def call(self, command, *options, **_more):
+    def _list(self, path):
+        """All backups exist, and so do the first WAL segments of the first timelines."""
+        if path.startswith("backup/"):
+            return [backup["label"] for stanza in self.found for backup in stanza["backup"]]
+        segments = [f"{timeline:08X}{number:016X}-checksum.gz" for timeline in (1, 2, 3) for number in range(16)]
+        return [*segments, "00000002.history", "00000003.history"]
+
+    def call(self, command, *options, path="", **_more):
+        if command == "repo-ls":
+            return json.dumps({name: {} for name in self._list(path)})
         self.calls.append((command, *options))
         if command.replace("-", "_") in self.fails:
             raise self.fails[command.replace("-", "_")]

@@ -114,11 +114,25 @@ class Failure(BackupFailed):
 
 
 @dataclass(frozen=True)
+class BackupFiles:
+    """What a backup depends on."""
+
+    # The directory of its database cluster's WAL, such as 17-1.
+    archive: str
+    start_segment: str
+    start_lsn: str
+    # The labels of the earlier backups that have some of its files.
+    references: list[str]
+
+
+@dataclass(frozen=True)
 class Stanza:
     # Oldest first.
     backups: list[BaseBackup] = field(default_factory=list)
     # The name of the newest WAL segment of each archive that has one.
     newest_segments: list[str] = field(default_factory=list)
+    # By backup label.
+    files: dict[str, BackupFiles] = field(default_factory=dict)
 
 
 class PgBackRest:
@@ -194,7 +208,18 @@ def parse_stanza(entry: object) -> Stanza:
     """Convert one stanza of the output of `pgbackrest info --output=json`."""
     stanza = records.load(_StanzaInfo, entry, ignore_unknown=True)
     segments = [str(archive["max"]) for archive in stanza.archive if archive.get("max")]
-    return Stanza([_parse_backup(backup) for backup in stanza.backup], segments)
+    backups = [records.load(_BackupInfo, each, ignore_unknown=True) for each in stanza.backup]
+    archives = {records.load(dict[str, int], each["database"])["id"]: str(each["id"]) for each in stanza.archive}
+    files = {
+        each.label: BackupFiles(
+            archive=archives.get(each.database["id"], "none"),
+            start_segment=each.archive.get("start") or "",
+            start_lsn=each.lsn.get("start") or "0/0",
+            references=each.reference or [],
+        )
+        for each in backups
+    }
+    return Stanza([*map(_parse_backup, backups)], segments, files)
 
 
 @dataclass(frozen=True)
@@ -210,14 +235,15 @@ class _BackupInfo:
     timestamp: dict[str, float]
     archive: dict[str, str | None]
     info: dict[str, object]
+    database: dict[str, int]
+    reference: list[str] | None = None
     lsn: dict[str, str | None] = field(default_factory=dict)
     # Old pgBackRest versions omit this field.
     error: bool = False
     annotation: dict[str, str] = field(default_factory=dict)
 
 
-def _parse_backup(entry: object) -> BaseBackup:
-    backup = records.load(_BackupInfo, entry, ignore_unknown=True)
+def _parse_backup(backup: _BackupInfo) -> BaseBackup:
     return BaseBackup(
         label=backup.label,
         type=backup.type,
@@ -249,8 +275,7 @@ def classify_error(text: str, command: str, code: int = 0) -> BackupFailed:
             Finding(
                 "BACKUP_STANZA_MISSING",
                 f"the backup repository has no pgBackRest stanza for this node (pgbackrest {command}: {detail})",
-                "Check the repository's location. If it is new or was emptied, run cistern.core.citus_backup "
-                "-e cistern_target=<database> to initialize it",
+                "Check the repository's location. If it is new, run cistern.core.citus to initialize it",
             )
         )
     found = Failure(Finding("BACKUP_PGBACKREST_FAILED", f"pgbackrest {command}: {detail}"))

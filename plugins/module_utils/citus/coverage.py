@@ -45,12 +45,14 @@ class _Stanza:
 
 @dataclass(frozen=True)
 class _JobFiles:
-    """The fields of the jobs' configuration and state that describe a Scope."""
+    """The fields of the jobs' configuration and state that show what is covered."""
 
     shown: str = ""
     nodes: list[object] = field(default_factory=list)
     point_scope: Scope | None = None
     was_standby: bool = False
+    has_gap: bool = False
+    is_repository_lost: bool = False
 
 
 def describe_scope(repository: str, stanzas: Iterable[str], groups: Iterable[int]) -> Scope:
@@ -66,7 +68,12 @@ def is_backup_due(spec: CoverageSpec, metadata: Metadata | None) -> bool:
 
     `metadata` is the node's own, or None if its server is stopped.
     """
-    if fs.exists(os.path.join(os.path.dirname(spec.state_file), BACKUP_DUE)):
+    state = _read_job_file(spec.state_file)
+    if (
+        state.has_gap
+        or state.is_repository_lost
+        or fs.exists(os.path.join(os.path.dirname(spec.state_file), BACKUP_DUE))
+    ):
         return True
     job = _read_job_file(spec.job_file)
     installed = {records.load(_Stanza, each, ignore_unknown=True).stanza for each in job.nodes}
@@ -75,7 +82,6 @@ def is_backup_due(spec: CoverageSpec, metadata: Metadata | None) -> bool:
     if not metadata or metadata.group != 0:
         return False
     # The jobs are up to date, but the run that installed them may have ended before its backup.
-    state = _read_job_file(spec.state_file)
     if (covered := state.point_scope) is None:
         # After a failover, only the former primary has a record of the last restore point.
         return not state.was_standby

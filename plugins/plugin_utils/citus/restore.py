@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 
-from ...module_utils.backup.citus.base_backup import find_base_backup, find_restore_points_after_size_drop
+from ...module_utils.backup.citus.base_backup import (
+    find_base_backup,
+    find_missing_wal,
+    find_restore_points_after_size_drop,
+    select_usable_points,
+)
 from ...module_utils.backup.errors import BackupFailed
 from ...module_utils.backup.shrink import SizeDrop
 from ...module_utils.backup.timestamps import format_timestamp, parse_timestamp
 from ...module_utils.citus.restore.journal import FinishedRestore, Journal
-from ...module_utils.citus.restore.points import BaseBackup, RestorePoint
+from ...module_utils.citus.restore.points import BaseBackup, RestorePoint, WalPosition
 from ...module_utils.citus.restore.spec import FORMER, Disk, RestorePlan
 from ...module_utils.citus.restore.steps import RestoreState, refuse_unsafe_restore
 from ...module_utils.host.errors import LosesData
@@ -263,7 +268,7 @@ def _find_point(to: str, request: Request, repository: Repository) -> RestorePoi
     if repository.error:
         raise BackupFailed(repository.error)
     points = _select_restore_points_of_cluster(repository.points, request)
-    usable = _select_points_with_backups(points, repository) if to == LATEST else []
+    usable = select_usable_points(points, repository.backups) if to == LATEST else []
     return select_restore_point(to, usable or points)
 
 
@@ -362,10 +367,7 @@ def _select_base_backups(
         position = point.nodes[group]
         backup = find_base_backup(position, repository.backups.get(position.stanza, []), point.at)
         if not backup:
-            problem = f"the repository has no backup of {position.stanza} that can be recovered to {point.name}"
-            errors.append(
-                Finding("RESTORE_BASE_BACKUP_MISSING", problem, "Select another restore point", subject=VARIABLE)
-            )
+            errors.append(_explain_unusable_point(point, position, repository))
             continue
         plans[node.host] = replace(
             shared,
@@ -380,19 +382,23 @@ def _select_base_backups(
     return ClusterRestore(plans, errors)
 
 
+def _explain_unusable_point(point: RestorePoint, position: WalPosition, repository: Repository) -> Finding:
+    earlier = (each for each in repository.points if each.cluster == point.cluster and each.at < point.at)
+    usable = select_usable_points(earlier, repository.backups)
+    remedy = (
+        f"The last usable restore point before it is {usable[0].name}" if usable else "Select another restore point"
+    )
+    backups = {each.label: each for each in repository.backups.get(position.stanza, [])}
+    if base := find_base_backup(position, [replace(each, wal=None) for each in backups.values()], point.at):
+        missing = find_missing_wal(position, backups[base.label])
+        problem = f"the repository lacks the WAL file {missing}, which {position.stanza} needs to reach {point.name}"
+        return Finding("RESTORE_WAL_INCOMPLETE", problem, remedy, VARIABLE)
+    problem = f"the repository has no backup of {position.stanza} that can be recovered to {point.name}"
+    return Finding("RESTORE_BASE_BACKUP_MISSING", problem, remedy, VARIABLE)
+
+
 def _find_size_drops(repository: Repository, cluster: str) -> dict[str, SizeDrop]:
     return find_restore_points_after_size_drop([point for point in repository.points if point.cluster == cluster])[0]
-
-
-def _select_points_with_backups(points: Iterable[RestorePoint], repository: Repository) -> list[RestorePoint]:
-    """Return the restore points for which every node has a base backup."""
-    return [
-        point
-        for point in points
-        if all(
-            find_base_backup(each, repository.backups.get(each.stanza, []), point.at) for each in point.nodes.values()
-        )
-    ]
 
 
 def _list_stanzas(point: RestorePoint) -> str:
@@ -424,9 +430,11 @@ def format_restore_points(repository: Repository) -> list[str]:
     """Return the lines that list each cluster's usable restore points, newest first."""
     if repository.error:
         return [str(repository.error)]
-    usable = _select_points_with_backups(repository.points, repository)
+    usable = select_usable_points(repository.points, repository.backups)
     lines = []
     for cluster in dict.fromkeys(point.cluster for point in usable):
         points = [point for point in usable if point.cluster == cluster]
         lines += _format_points_of_cluster(points, _find_size_drops(repository, cluster))
-    return lines or [str(Finding("RESTORE_NO_USABLE_POINTS", "no restore point has a base backup for every node"))]
+    return lines or [
+        str(Finding("RESTORE_NO_USABLE_POINTS", "no restore point has a base backup and all WAL of every node"))
+    ]

@@ -5,6 +5,7 @@ import shutil
 
 import citus_specs
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
 from ansible_collections.cistern.core.plugins.module_utils.citus import client, coverage
 from ansible_collections.cistern.core.plugins.module_utils.citus.cluster import find_health_problems, read_metadata
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.drift import detect_cluster_drift
@@ -18,7 +19,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.doctor.findings impor
 from doctor_evidence import build_diagnosis, make_unit_state
 from local_citus import DATABASE, LocalCitus, create_node_template
 from local_citus_backups import create_point, enable_archiving, repository_of, run_job
-from messages import Message
+from messages import Message, raises
 from waiting import wait_for
 
 
@@ -92,8 +93,7 @@ def list_run_warnings(cluster):
     return detect_cluster_drift(spec).health, find_health_problems(Connection(**where), spec.hosts, with_warnings=True)
 
 
-@pytest.mark.parametrize("operation", ["differential", "check"])
-def test_run_reports_an_emptied_repository_until_a_backup_or_the_archive_check_repairs_it(cluster, operation):
+def test_run_reports_an_emptied_repository_until_the_operator_confirms_a_new_one(cluster):
     worker = cluster.start_worker()
     for node in cluster.nodes:
         enable_archiving(cluster, node)
@@ -111,7 +111,14 @@ def test_run_reports_an_emptied_repository_until_a_backup_or_the_archive_check_r
         assert Message("CITUS_ARCHIVE_FAILING", worker.name, "cistern.core.citus_backup") in found
 
     for node in cluster.nodes:
-        assert run_job(cluster, node, operation).warning == Message("BACKUP_STANZA_RECREATED", node.name)
+        with raises(BackupFailed, "BACKUP_REPOSITORY_LOST"):
+            run_job(cluster, node, "check")
+    assert is_due(cluster)
+    # The steps of a run with the confirmation.
+    for node in cluster.nodes:
+        (node.directory / "facts.json").unlink()
+        run_job(cluster, node, "stanza")
+        run_job(cluster, node, "differential")
     create_point(cluster, name="")
     assert list_run_warnings(cluster) == ([], [])
     assert (is_due(cluster), is_reported(cluster), is_restorable(cluster)) == (False, False, True)

@@ -30,13 +30,16 @@ def test_other_users_cannot_read_repository_secrets(cluster, user):
         assert "Permission denied" in output
 
 
-def test_run_reports_an_emptied_repository_and_a_backup_repairs_it(playbook, cluster, coordinator):
+def test_emptied_repository_is_initialized_again_only_with_a_confirmation(playbook, cluster, coordinator, backups):
     coordinator.run(f"rm -r {coordinator.vars['citus_backup']['repository']['path']}/*")
     for node in cluster.values():
         node.execute("SELECT pg_create_restore_point('emptied'), pg_switch_wal()")
         wait_for(
             lambda node=node: node.value("SELECT last_failed_time > last_archived_time FROM pg_stat_archiver"), 120
         )
-    assert "CITUS_ARCHIVE_FAILING" in playbook.run().output
-    assert "BACKUP_STANZA_RECREATED" in playbook.run({"cistern_target": "chat"}, name="citus_backup").output
+    assert "BACKUP_REPOSITORY_LOST" in playbook.run(fails=True).output
+    assert "BACKUP_REPOSITORY_LOST" in playbook.run({"cistern_target": "chat"}, name="citus_backup", fails=True).output
+    assert coordinator.run(f"ls {coordinator.vars['citus_backup']['repository']['path']}") == ""
+    playbook.run({"cistern_confirm": "chat:repository"})
+    assert backups[coordinator.name].run("list")["points"]
     assert "CITUS_ARCHIVE_FAILING" not in playbook.run().output

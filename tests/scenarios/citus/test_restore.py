@@ -173,15 +173,15 @@ def test_backup_with_another_locale_is_not_restored(backed_up, playbook, cluster
 def test_missing_wal_aborts_the_restore_before_any_downtime_begins(
     backed_up, playbook, cluster, coordinator, worker, backups
 ):
+    point = backups[coordinator.name].run("point")["name"]
     archive = f"{worker.vars['citus_backup']['repository']['path']}/archive/{worker.name}"
     segments = [path for path in worker.run(f"find {archive} -type f").split() if re.search(r"/[0-9A-F]{24}-", path)]
     worker.run(f"rm {max(segments)}")
     start_times = states.start_times(cluster.values())
-    run = restore(playbook, fails=True)
+    run = restore(playbook, point, fails=True)
     # Only a new backup makes later restore points usable.
     backups[worker.name].run("differential")
     backups[coordinator.name].run("point")
-    assert Message("RESTORE_ROLLED_BACK") in run.messages
-    assert Message("RESTORE_WAL_INCOMPLETE", worker.name) in run.messages
+    assert "[RESTORE_WAL_INCOMPLETE]" in run.output
     assert states.start_times(cluster.values()) == start_times
     assert all(node.run(f"ls -d {node.vars['citus_data_dir']}.restore* || true") == "" for node in cluster.values())

@@ -1,6 +1,7 @@
 """Backup jobs on the members of a group with high availability."""
 
 import contextlib
+import functools
 import json
 from unittest import mock
 
@@ -14,14 +15,13 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     stanza,
     take,
     verify,
-    wal_gap,
 )
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus.job import JobState, Outcome
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, NoRepository
 from ansible_collections.cistern.core.plugins.module_utils.citus import coverage
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import WalPosition
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
-from fake_backup_job import Job
+from fake_backup_job import Job, answer_wal_queries
 from fake_session import FakeSession
 from messages import raises
 from pgbackrest_fakes import Repository, make_backup, make_stanza
@@ -65,22 +65,14 @@ def test_node_whose_postgresql_cannot_be_queried_skips_the_backup_and_keeps_its_
 def test_archiving_check_creates_a_missing_stanza_and_takes_a_backup_on_each_new_timeline(
     tmp_path, monkeypatch, has_stanza, timeline, commands
 ):
-    answers = {check.WAL_FILE_QUERY: f"{timeline:08X}0000000000000009"}
-    session = FakeSession(lambda query, _parameters: answers.get(query, False))
+    session = FakeSession(functools.partial(answer_wal_queries, timeline=timeline))
     monkeypatch.setattr(nodes, "hold_cluster_backup_lock", lambda _job: contextlib.nullcontext())
     monkeypatch.setattr(retention, "_read_restore_points_to_keep", lambda _job: [])
-    monkeypatch.setattr(point, "read_local_position", lambda _job: WalPosition("db1", timeline, "0/9000000"))
     job = make_job(tmp_path, operation="check", session=session)
     job.pgbackrest.found = [make_stanza("db1", make_backup("20261128-120000F"))] if has_stanza else []
     job.pgbackrest.fails = {} if has_stanza else {"check": NoRepository("no stanza")}
     check.main(job)
     assert [call[0] for call in job.pgbackrest.calls] == commands
-
-
-def test_recovery_needs_the_segment_with_a_timeline_switch_only_from_the_newer_timeline():
-    history = [(1, "0/5000000"), (2, "1/10000A0"), (4, "1/1000F00"), (5, "1/2000000")]
-    found = wal_gap.list_required_segments(mock.Mock(timeline=2, lsn="0/FF000100"), history, 16 << 20)
-    assert found == ["0000000200000000000000FF", "000000020000000100000000", "000000050000000100000001"]
 
 
 def test_promoted_coordinator_reports_the_restore_points_created_by_the_previous_coordinator(tmp_path):
@@ -105,12 +97,14 @@ def test_restore_point_records_each_citus_group_and_fails_if_a_failover_interrup
             value = []
         elif point.SIZES_QUERY in command:
             value = {"bytes": 0, "shards": 0}
+        elif point.SWITCH_WAL_QUERY in command:
+            value = {"segment": "000000020000000000000000", "lsn": "0/9"}
         reply = {"port": 5432, "success": True, "result": json.dumps(value)}
         return [{"address": f"10.9.9.{group}", "group": group, **reply} for group in (0, 1)]
 
     with raises(BackupFailed, "BACKUP_POINT_INTERRUPTED") if later != "00000002" else contextlib.nullcontext():
         record = point.create_restore_point(make_job(tmp_path).config, FakeSession(answer), "noon")
-        assert record.nodes == {"0": WalPosition("chat-group0", 2, "0/1"), "1": WalPosition("chat-group1", 2, "0/1")}
+        assert record.nodes == {group: WalPosition(f"chat-group{group}", 2, "0/1", end="0/9") for group in "01"}
 
 
 @pytest.mark.parametrize("was_standby", [False, True])

@@ -145,7 +145,7 @@ def run_verify(tmp_path, fake_server, monkeypatch):
 def test_backup_verification_restores_the_newest_backup_that_precedes_the_restore_point(run_verify):
     text, words = run_verify([("noon", "0/4000000")])
     assert text == Message("BACKUP_VERIFY", "20261128-120000F", "noon", [2, 9])
-    assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=1"} <= set(words)
+    assert {"--target=noon", "--set=20261128-120000F", "--target-timeline=current"} <= set(words)
     assert (state := run_verify.job.load_state()).verify.ok is True and state.verified_at == state.verify.at
 
 

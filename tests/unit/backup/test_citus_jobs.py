@@ -88,6 +88,22 @@ def test_pgbackrest_stanza_of_another_cluster_is_rejected_unless_stanza_upgrade_
     assert commands(job)[1:] == ["stanza-create", "stanza-upgrade", "check"]
 
 
+@pytest.mark.parametrize("recorded", ["", "s3:backups/chat"])
+def test_stanza_is_not_created_again_where_the_node_has_seen_its_backups(tmp_path, recorded):
+    job = Job(tmp_path, Repository("db1"))
+    job.update_state(lambda _state: JobState(repository=recorded, backups=[BaseBackup("F", "full", 1, 1, "0/1", 9)]))
+    with raises(NotReachable, "BACKUP_REPOSITORY_LOST"):
+        stanza.main(job)
+    assert commands(job) == []
+
+
+def test_stanza_is_created_in_another_location(tmp_path):
+    job = Job(tmp_path, Repository("db1"))
+    job.update_state(lambda _state: JobState(repository="s3:old", backups=[BaseBackup("F", "full", 1, 1, "0/1", 9)]))
+    stanza.main(job)
+    assert "stanza-create" in commands(job)
+
+
 # -- Backup
 
 
@@ -120,10 +136,10 @@ def test_failed_backup_keeps_the_record_of_the_last_successful_backup(tmp_path, 
     assert [each.label for each in facts.backups] == [FULL["label"]]
 
 
-def test_new_backup_is_not_reported_under_the_label_of_an_older_backup_if_pgbackrest_info_fails(tmp_path):
+def test_new_backup_is_not_reported_under_the_label_of_an_older_backup_if_pgbackrest_info_fails(tmp_path, monkeypatch):
     job = Job(tmp_path, Repository("db1", stanza_of("db1", FULL)), coordinates=False)
     take.main(job)
-    job.pgbackrest.fails["info"] = UNREACHABLE
+    monkeypatch.setattr(retention, "expire_old_backups", lambda _job: job.pgbackrest.fails.update(info=UNREACHABLE))
     found = take.main(job)
     assert found.name == "" and FULL["label"] not in str(found.message)
 

@@ -47,10 +47,7 @@ def test_backup_list_includes_the_timeline_and_stop_lsn():
 
 
 def test_list_job_returns_the_backups_in_the_repository(tmp_path):
-    job = Job(tmp_path, Repository("db1"))
-    with pytest.MonkeyPatch.context() as patched:
-        patched.setattr(listing.PgBackRest, "info", lambda _self: Repository("db1", make_stanza("db1", FULL)).info())
-        found = listing.main(job)
+    found = listing.main(Job(tmp_path, Repository("db1", make_stanza("db1", FULL))))
     assert (found.message, found.points, len(found.backups["db1"])) == (Message("BACKUP_LIST", 0), [], 1)
 
 

@@ -56,7 +56,7 @@ class Cluster:
             return {"timeline": "00000003", "lsn": "0/6000028", "history": HISTORY}
         if point.SWITCH_WAL_QUERY in command:
             self.done.append("switch")
-            return "000000030000000000000006"
+            return {"segment": "000000030000000000000006", "lsn": "0/6000200"}
         assert point.UNARCHIVED_QUERY in command
         self.done.append("wait")
         return self.waits.pop(0) if self.waits else ""

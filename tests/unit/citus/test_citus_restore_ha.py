@@ -50,9 +50,11 @@ def test_standby_that_lost_its_data_directory_gets_an_empty_one_before_patroni_s
 
 def test_recovery_does_not_reuse_timeline_numbers_that_are_already_in_the_wal_archive(tmp_path):
     job, wal = Job(tmp_path, Repository("db1"), ha=True), tmp_path / "pg_wal"
-    job.pgbackrest.info = lambda: {
-        "db1": parse_stanza({"archive": [{"max": None}, {"max": "0000000A0000000000000007"}]})
-    }
+    archives = [
+        {"database": {"id": number}, "id": f"15-{number}", "max": newest}
+        for number, newest in ((1, None), (2, "0000000A0000000000000007"))
+    ]
+    job.pgbackrest.info = lambda: {"db1": parse_stanza({"archive": archives})}
     wal.mkdir()
     with fetch._reserve_archived_timelines(job, FetchRequest(str(tmp_path), "", "", timeline=8)):
         assert sorted(path.name for path in wal.iterdir()) == ["00000009.history", "0000000A.history"]

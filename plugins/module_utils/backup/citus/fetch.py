@@ -11,7 +11,7 @@ from ...citus.restore.points import FetchRequest, FetchResult
 from ...host import fs
 from ...host.findings import Finding
 from ..errors import BackupFailed
-from ..pgbackrest import PgBackRest
+from ..pgbackrest import PgBackRest, Stanza
 from . import foreign
 from .job import Job
 from .listing import open_repository
@@ -38,7 +38,7 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
     options = [f"--pg1-path={directory}", f"--set={request.label}", f"--tablespace-map-all={request.tablespaces}"]
     options += ["--target-action=promote"]
     options += [f"--type={'name' if point else 'immediate'}"]
-    options += [f"--target={point}", f"--target-timeline={request.timeline}"] if point else []
+    options += [f"--target={point}", f"--target-timeline={_name_timeline(pgbackrest, request)}"] if point else []
     options += ["--delta"] if _prepare_restore_directory(directory) else []
     pgbackrest.call("restore", *options)
     joins_group = config.ha and bool(request.addresses)
@@ -66,6 +66,13 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
             Finding("RESTORE_QUERY_FAILED", f"cannot query the restored server: {client.format_error(error)}")
         ) from error
     return restored.tables
+
+
+def _name_timeline(pgbackrest: PgBackRest, request: FetchRequest) -> str:
+    """A number requires the timeline's history file, which a repository lacks if it is newer than the timeline."""
+    backups = pgbackrest.info().get(pgbackrest.stanza, Stanza()).backups
+    is_current = any((each.label, each.timeline) == (request.label, request.timeline) for each in backups)
+    return "current" if is_current else str(request.timeline)
 
 
 @contextlib.contextmanager

@@ -11,6 +11,7 @@ from ...citus.restore.points import Listing, ListRequest, NodeSize, RestorePoint
 from ...host import fs, records
 from ...host.findings import Finding
 from ..pgbackrest import PgBackRest, Stanza
+from . import archive
 from .job import Job
 
 # Prefix of the pgBackRest annotations that record restore points.
@@ -28,17 +29,20 @@ class _Annotation:
     nodes: dict[str, tuple[str, int, str, list[tuple[int, str]]]]
     sizes: dict[str, tuple[int, int]] = field(default_factory=dict)
     accepted: bool = False
+    # WalPosition.end, by node group.
+    ends: dict[str, str] = field(default_factory=dict)
 
 
 def main(job: Job) -> Listing:
     source = (job.request(ListRequest) or ListRequest()).source
     # The repository cannot be annotated during the coordinator's backup, but it has the WAL of these points.
     unlisted = [] if source else job.load_state().unlisted_points
-    stanzas = open_repository(job, source).info()
+    pgbackrest = open_repository(job, source) if source else job.pgbackrest
+    stanzas = pgbackrest.info() if source else job.read_repository()
     by_name = {(point.cluster, point.name): point for point in [*unlisted, *list_restore_points(stanzas)]}
     points = sorted(by_name.values(), key=lambda point: point.at, reverse=True)
     text = f"the backup repository contains {len(points)} restore points"
-    backups = {name: stanza.backups for name, stanza in stanzas.items()}
+    backups = {name: archive.inspect_backups(pgbackrest, name, stanza) for name, stanza in stanzas.items()}
     return Listing(Finding.step("BACKUP_LIST", text), points, backups)
 
 
@@ -72,14 +76,15 @@ def list_restore_points(stanzas: Mapping[str, Stanza]) -> list[RestorePoint]:
 
 def _parse_annotation(cluster: str, name: str, value: str) -> RestorePoint:
     found = records.load(_Annotation, json.loads(value), ignore_unknown=True)
-    nodes = {group: WalPosition(*position) for group, position in found.nodes.items()}
+    nodes = {group: WalPosition(*position, end=found.ends.get(group, "")) for group, position in found.nodes.items()}
     sizes = {stanza: NodeSize(*size) for stanza, size in found.sizes.items()}
     return RestorePoint(name, found.at, cluster, nodes, sizes, found.accepted)
 
 
 def format_annotation(point: RestorePoint) -> str:
     """Return a restore point as key=value, for `pgbackrest annotate`."""
-    nodes = {group: astuple(position) for group, position in point.nodes.items()}
+    nodes = {group: (each.stanza, each.timeline, each.lsn, each.history) for group, each in point.nodes.items()}
+    ends = {group: each.end for group, each in point.nodes.items()}
     sizes = {stanza: astuple(size) for stanza, size in point.sizes.items()}
-    value = json.dumps(records.dump(_Annotation(point.at, nodes, sizes, point.accepted)), separators=(",", ":"))
+    value = json.dumps(records.dump(_Annotation(point.at, nodes, sizes, point.accepted, ends)), separators=(",", ":"))
     return f"{PREFIX}{point.name}={value}"

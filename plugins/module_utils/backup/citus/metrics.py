@@ -33,7 +33,7 @@ METRICS = {
     "verify_success": "Whether the last verification on this node could restore a backup.",
     "verified_timestamp_seconds": "Unix time of the last successful test restore of this node; 0 if never.",
     "verify_period_seconds": "Scheduled interval between verifications.",
-    "restore_point_timestamp_seconds": "Unix time of the cluster's newest restore point; 0 if there is none.",
+    "restore_point_timestamp_seconds": "Unix time of the cluster's newest usable restore point; 0 if none.",
     "restore_point_run_timestamp_seconds": "Unix time of the last attempt to create a restore point.",
     "restore_point_success": "Whether the last attempt to create a restore point succeeded.",
     "restore_point_shrunk_ratio": "Fraction of the data left in the newest restore point after a sharp shrink; "
@@ -58,14 +58,16 @@ def _read_repository(job: Job) -> Callable[[JobState], JobState]:
     """Query the repository, and return the function that adds the answer to the state."""
     config = job.config
     try:
-        stanzas = job.pgbackrest.info()
+        stanzas = job.read_repository()
     except BackupFailed:
         return lambda state: replace(state, reachable=False)
     backups = [replace(backup, annotations={}) for backup in stanzas.get(config.stanza, Stanza()).backups]
     # Another member may have created the newest restore point.
     points = list_restore_points(stanzas) if config.ha and config.coordinates else []
     newest = max((point.at for point in points if point.cluster == config.stanza), default=0)
-    return lambda state: replace(state, backups=backups, point_created_at=max(state.point_created_at, newest))
+    return lambda state: replace(
+        state, backups=backups, point_created_at=max(state.point_created_at, 0 if state.has_gap else newest)
+    )
 
 
 def _compute_periods(config: CitusJobConfig) -> dict[str, float | None]:

@@ -1,7 +1,7 @@
 """The `point` operation: create a restore point, to which all nodes can be restored consistently.
 
-A point is valid once every node has archived its WAL up to it. Points are recorded as annotations of the coordinator's
-newest full backup, so the repository alone is enough to list them.
+A point is valid once the repository has a backup of every node, and all WAL from there to the point. Points are
+recorded as annotations of the coordinator's newest full backup, so the repository alone is enough to list them.
 """
 
 from __future__ import annotations
@@ -20,10 +20,11 @@ from ...citus.restore.points import NodeSize, RestorePoint, WalPosition
 from ...citus.spec import split_endpoint
 from ...host import records, wait
 from ...host.findings import Finding
-from ..errors import BackupFailed
-from . import metrics, nodes, retention, wal_gap
+from ..errors import BackupFailed, NotReachable
+from . import archive, metrics, nodes, retention, wal_gap
+from .base_backup import find_base_backup
 from .job import Job, Outcome
-from .listing import PREFIX, format_annotation
+from .listing import PREFIX, format_annotation, list_restore_points
 from .nodes import NodeValue
 from .spec import CitusBackupResult, CitusJobConfig, PointRequest
 from .standby import skip_unless_primary
@@ -48,7 +49,8 @@ SIZES_QUERY = """SELECT pg_catalog.json_build_object(
     JOIN pg_catalog.pg_class c ON c.oid IN (t.oid, t.reltoastrelid),
     pg_catalog.pg_stat_file(pg_catalog.pg_relation_filepath(c.oid), true) AS file
     WHERE t.relpersistence = 'p' AND NOT (s.n_live_tup = 0 AND s.n_tup_del >= greatest(t.reltuples, 1))"""
-SWITCH_WAL_QUERY = "SELECT pg_catalog.to_json(pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal()))"
+SWITCH_WAL_QUERY = """SELECT pg_catalog.json_build_object('segment', pg_catalog.pg_walfile_name(lsn), 'lsn', lsn)
+    FROM pg_catalog.pg_switch_wal() AS lsn"""
 # The oldest WAL segment that is not yet archived.
 UNARCHIVED_QUERY = """SELECT pg_catalog.to_json(coalesce(pg_catalog.min(pg_catalog.left(name, 24)), ''))
     FROM pg_catalog.pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'"""
@@ -63,19 +65,33 @@ class _Position:
     history: str = ""
 
 
+@dataclass(frozen=True)
+class _Switch:
+    """The segment that pg_switch_wal() has completed, and the end of its records."""
+
+    segment: str
+    lsn: str
+
+
 @skip_unless_primary
 def main(job: Job) -> CitusBackupResult:
     requested = job.request(PointRequest)
     with job.locked("point.lock"):
         at, request = time.time(), requested or PointRequest()
-        _validate_restore_point_name(job, request.name or _format_automatic_name())
+        try:
+            _validate_restore_point_name(job, request.name or _format_automatic_name())
+        except NotReachable:
+            metrics.record_result(job, lambda state: replace(state, point=Outcome(False, at), reachable=False))
+            raise
         try:
             if request.name:
                 # Reserve the name: even if this job fails, it may be in the WAL of some nodes.
                 job.update_state(lambda state: replace(state, reserved_names=[*state.reserved_names, request.name]))
             with job.database() as session:
                 point = create_restore_point(job.config, session, request.name)
-            if job.config.ha and (gap := wal_gap.find_gap(job, point.nodes.values(), point.at)):
+            if gap := wal_gap.find_gap(job.pgbackrest, job.read_repository(), point):
+                usable_at = _find_time_of_newest_usable_point(job)
+                job.update_state(lambda state: replace(state, has_gap=True, point_created_at=usable_at))
                 raise BackupFailed(gap)
             point = replace(point, accepted=job.config.deployment in request.confirm)
             job.update_state(lambda state: replace(state, unlisted_points=[*state.unlisted_points, point]))
@@ -93,7 +109,9 @@ def main(job: Job) -> CitusBackupResult:
                 state,
                 point=Outcome(True, at),
                 point_created_at=point.at,
-                # A scheduled point may precede a new node's first backup, which the next run must still take.
+                has_gap=False,
+                reachable=True,
+                # A scheduled point may precede the first backup of a new node that has its own repository.
                 point_scope=scope if requested else state.point_scope,
                 drop=drop,
             ),
@@ -106,6 +124,19 @@ def main(job: Job) -> CitusBackupResult:
         text += "; it will be listed in the repository after the running backup finishes"
     warning = retention.describe_size_drop(job.config.deployment, name, drop) if drop else None
     return CitusBackupResult(Finding.step("BACKUP_CREATE_RESTORE_POINT", text), warning, name)
+
+
+def _find_time_of_newest_usable_point(job: Job) -> float:
+    """Return a Unix time, or 0 if there is no such point. Like find_gap(), this skips the stanzas that are absent."""
+    stanzas = job.read_repository()
+    own = stanzas.keys() & {node.stanza for node in job.config.nodes}
+    backups = {name: archive.inspect_backups(job.pgbackrest, name, stanzas[name]) for name in own}
+    points = [*list_restore_points(stanzas), *job.load_state().unlisted_points]
+    for point in sorted(points, key=lambda each: each.at, reverse=True):
+        positions = [each for each in point.nodes.values() if each.stanza in backups]
+        if positions and all(find_base_backup(each, backups[each.stanza], point.at) for each in positions):
+            return point.at
+    return 0
 
 
 def _format_automatic_name() -> str:
@@ -155,9 +186,11 @@ def create_restore_point(config: CitusJobConfig, session: Session, requested_nam
     at = math.ceil(time.time())
     # Measure afterwards, so that a point that follows a deletion is never recorded with the old size.
     sizes = nodes.query_all_nodes(session, NodeSize, SIZES_QUERY)
-    _wait_until_wal_archived(session, nodes.query_all_nodes(session, str, SWITCH_WAL_QUERY))
+    switches = {node.group: node.value for node in nodes.query_all_nodes(session, _Switch, SWITCH_WAL_QUERY).values()}
+    _wait_until_wal_archived(session, {group: switch.segment for group, switch in switches.items()})
     after = nodes.query_all_nodes(session, _Position, POSITION_QUERY) if config.ha else before
-    if _map_groups_to_timelines(after) != _map_groups_to_timelines(before):
+    timelines = _map_groups_to_timelines(before)
+    if _map_groups_to_timelines(after) != timelines or switches.keys() != timelines.keys():
         raise BackupFailed(
             Finding(
                 "BACKUP_POINT_INTERRUPTED",
@@ -169,7 +202,10 @@ def create_restore_point(config: CitusJobConfig, session: Session, requested_nam
         name=name,
         at=at,
         cluster=config.stanza,
-        nodes={str(node.group): _parse_position(stanzas[endpoint], node.value) for endpoint, node in before.items()},
+        nodes={
+            str(node.group): replace(_parse_position(stanzas[endpoint], node.value), end=switches[node.group].lsn)
+            for endpoint, node in before.items()
+        },
         sizes={stanzas[endpoint]: node.value for endpoint, node in sizes.items() if endpoint in before},
     )
 
@@ -209,9 +245,8 @@ def parse_timeline_history(history: str) -> list[tuple[int, str]]:
     return [(int(timeline), lsn) for timeline, lsn, *_reason in lines]
 
 
-def _wait_until_wal_archived(session: Session, segments: Mapping[str, NodeValue[str]]) -> None:
-    last = {node.group: node.value for node in segments.values()}
-
+def _wait_until_wal_archived(session: Session, last: Mapping[int, str]) -> None:
+    """`last` is {node group: the segment to wait for}."""
     # The oldest segment that each node has yet to archive. Segments after the restore point are irrelevant.
     late: dict[str, str] = {}
     polls = wait.poll_while_progressing(lambda: late, ARCHIVE_SECONDS, 0.5)

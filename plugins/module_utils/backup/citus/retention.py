@@ -16,7 +16,7 @@ from ...citus.restore.points import BaseBackup, RestorePoint
 from ...host import fs, records
 from ...host.findings import Finding, Severity
 from ..shrink import SizeDrop
-from . import listing, nodes
+from . import listing, nodes, wal_gap
 from .base_backup import compare_sizes, find_base_backup, find_restore_points_after_size_drop
 from .job import Job
 from .spec import Retention
@@ -31,7 +31,7 @@ def write_restore_points_to_keep(job: Job) -> SizeDrop | None:
 
     Return None, unless the database was much smaller at the newest restore point than at an earlier one.
     """
-    listed = [each for each in listing.list_restore_points(job.pgbackrest.info()) if each.cluster == job.config.stanza]
+    listed = [each for each in listing.list_restore_points(job.read_repository()) if each.cluster == job.config.stanza]
     points = sorted([*listed, *job.load_state().unlisted_points], key=lambda point: point.at, reverse=True)
     if not points:
         return None
@@ -94,12 +94,18 @@ def describe_size_drop(database: str, point: str, drop: SizeDrop) -> Finding:
 def expire_old_backups(job: Job) -> Finding | None:
     """Delete this node's old backups with `pgbackrest expire`.
 
-    If the coordinator has not yet listed the restore points to keep, delete nothing and return a warning.
+    If the coordinator has not yet listed the restore points to keep, or if one of them is unusable, so that an earlier
+    one has to stand in for it, delete nothing and return a warning.
     """
     required = _read_restore_points_to_keep(job)
     if not required:
         problem = "old backups are not deleted until the coordinator has published the list of restore points to keep"
         return Finding("BACKUP_EXPIRY_DEFERRED", problem, severity=Severity.WARNING)
+    stanzas = job.read_repository()
+    for point in required:
+        if gap := wal_gap.find_gap(job.pgbackrest, stanzas, point):
+            problem = f"old backups are not deleted while restore point {point.name} is required: {gap.problem}"
+            return Finding("BACKUP_EXPIRY_DEFERRED", problem, severity=Severity.WARNING)
     options = build_retention_options(job.config.keep, job.read_stanza().backups, required, job.config.stanza)
     job.call_when_unlocked("expire", *options)
     return None

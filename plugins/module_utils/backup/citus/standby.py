@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import functools
 import os
 from collections.abc import Callable
@@ -67,6 +68,10 @@ def _explain_why_not_primary(job: Job) -> str:
             # The metrics remain, so that a primary that cannot be queried raises alerts about overdue backups.
             return f"this node's role is unknown: {error}"
     _delete_results_of_former_primary(job)
+    if job.load_state().repository != job.config.shown:
+        # This records the repository, so that the node does not replace a missing one after its promotion.
+        with contextlib.suppress(BackupFailed):
+            job.read_repository()
     return "this node is a standby"
 
 
@@ -76,6 +81,9 @@ def _delete_results_of_former_primary(job: Job) -> None:
         fs.unlink(path)
     job.update_state(
         lambda state: JobState(
-            unlisted_points=state.unlisted_points, reserved_names=state.reserved_names, was_standby=True
+            repository=state.repository,
+            unlisted_points=state.unlisted_points,
+            reserved_names=state.reserved_names,
+            was_standby=True,
         )
     )

@@ -23,7 +23,10 @@ NO_ARCHIVE = 87
 def main(job: Job) -> CitusBackupResult:
     at, request = time.time(), job.request(StanzaRequest) or StanzaRequest()
     try:
+        job.refuse_lost_repository()
         _ensure_stanza(job, request.upgrade)
+        # This records the new repository.
+        job.read_repository()
         return CitusBackupResult(_check_archiving(job), None)
     except (BackupFailed, OSError) as error:
         record_failed_check(job, at, error)

@@ -30,11 +30,10 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
     try:
         with nodes.hold_cluster_backup_lock(job) as unlocked:
             backup_start = time.time()
-            gap = wal_gap.find_gap(job, [point.read_local_position(job)], backup_start) if job.config.ha else None
+            gap = wal_gap.find_own_gap(job, point.read_local_position(job), backup_start)
             if gap:
                 # A differential backup could expire first, and leave later restore points with a base before the gap.
                 backup_type = "full"
-            # pgBackRest turns a differential backup into a full one if there is no full backup yet.
             recreated = job.call_with_stanza("backup", f"--type={backup_type}", "--no-expire-auto")
         fs.unlink(job.path(BACKUP_DUE), missing_ok=True)
         if job.config.coordinates:
@@ -60,7 +59,7 @@ def take_backup(job: Job, backup_type: str) -> CitusBackupResult:
         )
     size = f"{newest.bytes / (1 << 20):.0f} MiB as {newest.label}" if newest else "unknown"
     parts = [f"backed up {job.config.stanza}, {size}, in {seconds:.1f} s", unlocked, deferred]
-    if gap:
+    if gap and gap.values["has_backup"]:
         parts.append(replace(gap, remedy="This is that backup").as_warning())
     message = Finding.step("BACKUP_CREATE", "; ".join(str(part) for part in parts if part))
     return CitusBackupResult(message, recreated, newest.label if newest else "")

@@ -1,4 +1,4 @@
-"""The `verify` operation: test-restore this node to the newest restore point, count the rows and delete the copy."""
+"""The `verify` operation: test-restore this node to the newest usable restore point, and count the rows."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ...host import fs
 from ...host.findings import Finding
 from ..errors import BackupFailed, NotReachable
 from ..pgbackrest import Stanza
-from . import listing, metrics, nodes
+from . import archive, listing, metrics, nodes
 from .base_backup import find_base_backup
 from .fetch import restore_and_verify
 from .job import Job, Outcome
@@ -51,8 +51,8 @@ def main(job: Job) -> CitusBackupResult:
 
 
 def _verify_newest_restore_point(job: Job, directory: str) -> str:
-    stanzas, own = job.pgbackrest.info(), job.config.stanza
-    backups = stanzas.get(own, Stanza()).backups
+    stanzas, own = job.read_repository(), job.config.stanza
+    backups = archive.inspect_backups(job.pgbackrest, own, stanzas.get(own, Stanza()))
     if not backups:
         raise BackupFailed(
             Finding(

@@ -1,67 +1,60 @@
-"""Detect WAL that a former primary never archived. Standbys do not archive, so only a new backup closes such a gap."""
+"""Detect WAL that the archive lacks although the server no longer keeps it. Only a new backup closes such a gap.
+
+A former primary may have failed before it archived the WAL, pgBackRest may have dropped it or written it to another
+directory, or it may have been deleted.
+"""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Mapping
 from dataclasses import replace
 
-from ...citus.restore.points import BaseBackup, WalPosition
+from ...citus.restore.points import RestorePoint, WalPosition
 from ...host.findings import Finding
-from ..pgbackrest import QUERY_TIMEOUT_SECONDS
-from .base_backup import find_base_backup, parse_lsn
+from ..pgbackrest import PgBackRest, Stanza
+from . import archive
+from .base_backup import find_base_backup, find_missing_wal
 from .job import Job
 
-SEGMENT_BYTES_QUERY = "SELECT bytes_per_wal_segment FROM pg_catalog.pg_control_init()"
-# VERSION-ARCHIVE_NUMBER/DIRECTORY/SEGMENT-CHECKSUM. The number increases when the stanza gets another database cluster.
-ARCHIVED_SEGMENT = re.compile(r"^[\d.]+-(\d+)/[0-9A-F]{16}/([0-9A-F]{24})-", re.MULTILINE)
+# The first WAL file that PostgreSQL does not consider archived.
+PENDING_QUERY = """SELECT least(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()) COLLATE "C",
+    pg_catalog.min(pg_catalog.left(name, -6) COLLATE "C"))
+    FROM pg_catalog.pg_ls_archive_statusdir() WHERE name ~ '^([0-9A-F]{24}|[0-9A-F]{8}[.]history)[.]ready$'"""
 
 
-def find_gap(job: Job, positions: Iterable[WalPosition], at: float) -> Finding | None:
-    """Report the first position that WAL replay cannot reach from the newest backup before the Unix time `at`.
+def find_gap(pgbackrest: PgBackRest, stanzas: Mapping[str, Stanza], point: RestorePoint) -> Finding | None:
+    """Return why a restore point cannot be restored, or None.
 
-    Only earlier timelines are checked, so the archive is not listed once the current timeline has a backup.
+    If each machine has its own directory as the repository, the other nodes' stanzas are absent, and are skipped.
     """
-    promoted = [position for position in positions if position.history]
-    stanzas = job.pgbackrest.info() if promoted else {}
-    for position in promoted:
-        backups = stanzas[position.stanza].backups if position.stanza in stanzas else []
-        # Checksum errors must not cause one backup after another.
-        base = find_base_backup(position, [replace(each, error=False) for each in backups], at)
-        if not base or base.timeline == position.timeline:
-            continue
-        with job.database() as session:
-            required = list_required_segments(base, position.history, session.fetch_value(int, SEGMENT_BYTES_QUERY))
-        if missing := sorted({*required} - _read_archived_segments(job, position.stanza)):
-            return Finding(
-                "BACKUP_WAL_GAP",
-                f"a former primary of {position.stanza} did not archive {len(missing)} WAL files ({missing[0]} to "
-                f"{missing[-1]}), so later changes can be restored only from a new backup",
-                "The next archive check takes that backup. To take it now, run cistern.core.citus_backup "
-                f"-e cistern_target={job.config.deployment}",
-            )
-    return None
+    visible = (each for each in point.nodes.values() if each.stanza in stanzas)
+    return next(filter(None, (_find_gap(pgbackrest, stanzas[each.stanza], each, point.at) for each in visible)), None)
 
 
-def list_required_segments(base: BaseBackup, history: Sequence[tuple[int, str]], segment_bytes: int) -> list[str]:
-    """Return the names of the WAL segments from the end of a backup to the last timeline switch.
-
-    Recovery reads the segment that contains a switch from the newer timeline (XLogFileReadAnyTLI).
-    """
-    names: list[str] = []
-    start = parse_lsn(base.lsn) // segment_bytes
-    for timeline, lsn in history:
-        if timeline >= base.timeline:
-            end = parse_lsn(lsn) // segment_bytes
-            numbers = (divmod(number, (1 << 32) // segment_bytes) for number in range(start, end))
-            names += [f"{timeline:08X}{high:08X}{low:08X}" for high, low in numbers]
-            start = end
-    return names
+def find_own_gap(job: Job, position: WalPosition, at: float) -> Finding | None:
+    """Return why a restore point at this node's current position would need a new backup, or None."""
+    with job.database() as session:
+        pending = session.fetch_value(str, PENDING_QUERY)
+    return _find_gap(job.pgbackrest, job.read_stanza(), position, at, pending)
 
 
-def _read_archived_segments(job: Job, stanza: str) -> set[str]:
-    path = f"archive/{stanza}"
-    output = job.pgbackrest.call("repo-ls", "--recurse", seconds=QUERY_TIMEOUT_SECONDS, stanza=False, path=path)
-    found = [(int(archive), name) for archive, name in ARCHIVED_SEGMENT.findall(output)]
-    current = max((archive for archive, _name in found), default=0)
-    return {name for archive, name in found if archive == current}
+def _find_gap(
+    pgbackrest: PgBackRest, stanza: Stanza, position: WalPosition, at: float, pending: str = ""
+) -> Finding | None:
+    """Check the newest base backup, since any older one needs the same WAL. Files from `pending` on may be missing."""
+    backups = archive.list_present_backups(pgbackrest, position.stanza, stanza)
+    # Checksum errors must not cause one backup after another.
+    base = find_base_backup(position, [replace(each, error=False) for each in backups], at)
+    if base:
+        missing = find_missing_wal(position, archive.inspect_backup(pgbackrest, position.stanza, stanza, base))
+        if not missing or (pending and missing >= pending):
+            return None
+        problem = f"the repository lacks the WAL file {missing} of {position.stanza}"
+    else:
+        problem = f"the repository has no backup of the current data of {position.stanza}"
+    return Finding(
+        "BACKUP_WAL_GAP",
+        f"{problem}, so later changes can be restored only from a new backup",
+        "That node's next archive check takes the backup. To take it now, run cistern.core.citus_backup",
+        values={"has_backup": base is not None},
+    )

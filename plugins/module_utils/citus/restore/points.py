@@ -12,6 +12,19 @@ BEFORE_RESTORE = "before-restore-"
 
 
 @dataclass(frozen=True)
+class ArchivedWal:
+    """The WAL that the repository has for a backup. A segment's number is its LSN divided by `segment_bytes`."""
+
+    segment_bytes: int
+    # The segment in which the backup starts.
+    start: int
+    # (timeline, first segment, last segment) of each series without a gap, in ascending order.
+    runs: list[tuple[int, int, int]]
+    # The timelines that have a history file.
+    histories: list[int]
+
+
+@dataclass(frozen=True)
 class BaseBackup:
     label: str
     # full, diff or incr.
@@ -25,6 +38,8 @@ class BaseBackup:
     # Whether any page had an invalid checksum.
     error: bool = False
     annotations: dict[str, str] = field(default_factory=dict)
+    # None if the archive has not been listed.
+    wal: ArchivedWal | None = None
 
 
 @dataclass(frozen=True)
@@ -36,6 +51,8 @@ class WalPosition:
     lsn: str
     # (earlier timeline, LSN of the switch to the next timeline)
     history: list[tuple[int, str]] = field(default_factory=list)
+    # An LSN that follows the restore point, or "" if none is recorded.
+    end: str = ""
 
 
 @dataclass(frozen=True)
