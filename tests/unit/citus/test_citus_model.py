@@ -27,7 +27,7 @@ NODES = [
 CHECK = citus_specs.dump_check(NODES)
 HOSTS = ["db1", "db2", "db3", "cache"]
 BACKUP = {"repository": {"path": "/srv/backup"}, "password": "repository password", "verify": ""}
-BACKUP_AND_USERS = {"node_backup", "node_backup_probe", "coverage", "catalog"}
+BACKUP_AND_USERS = {"node_backup", "node_backup_probe", "node_backup_directory", "coverage", "catalog"}
 ROLE = Rotation("chat_app", "chat_app_b", is_converged=False)
 
 
