@@ -25,6 +25,8 @@ version_added: 1.0.0
 options:
   clients_only: {description: Whether to only test that clients can read and write., type: bool, default: false}
   directories: {description: Directories whose disk usage is reported., type: list, elements: path, default: []}
+  redis_repository: {description: A Redis backup repository that is a directory., type: dict}
+  citus_repository: {description: A Citus backup repository that is a directory., type: dict}
   redis:
     description: The host's Redis instance.
     type: dict

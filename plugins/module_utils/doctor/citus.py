@@ -25,7 +25,7 @@ from ..etcd import api, health, observe
 from ..etcd.spec import UNIT
 from ..host import fs, logs, packages, records, sandbox, systemd, wait
 from ..host.findings import Finding
-from . import activity, service
+from . import activity, service, wal_archive
 from .activity import Activity, SequenceUsage
 from .spec import CitusServer, EtcdServer, Patroni, Repository
 
@@ -58,6 +58,8 @@ class BackupState:
     points: list[RestorePoint] = field(default_factory=list)
     # The reason why the repository cannot be read.
     error: str = ""
+    # The reason why the newest restore point cannot be restored.
+    gap: str = ""
 
 
 @dataclass(frozen=True)
@@ -150,12 +152,14 @@ def read_backups(repository: Repository, user: str = "postgres") -> BackupState:
     pgbackrest = PgBackRest(repository.config, repository.stanza)
     try:
         pgbackrest.launcher = build_launcher(user)
-        own = pgbackrest.info(REPOSITORY_TIMEOUT_SECONDS).get(repository.stanza, Stanza())
+        stanzas = pgbackrest.info(REPOSITORY_TIMEOUT_SECONDS)
+        own = stanzas.get(repository.stanza, Stanza())
         points = list_restore_points({repository.stanza: own})
+        gap = wal_archive.describe_gap(pgbackrest, stanzas, points[0]) if points else ""
     except (BackupFailed, OSError, KeyError, ValueError) as error:
         return BackupState(error=Finding.from_error("BACKUP_FAILED", error).problem)
     backups = [dataclasses.replace(each, annotations={}) for each in own.backups]
-    return BackupState(backups, points[:MAX_RESTORE_POINTS])
+    return BackupState(backups, points[:MAX_RESTORE_POINTS], gap=gap)
 
 
 def collect_etcd_state(server: EtcdServer) -> EtcdState:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, field
 from typing import TypeVar
 
 from ..host import fs
+from ..host.backup_repository import DirectoryState, observe_directory
 from ..host.findings import Finding
 from ..redis.connection import LibraryMissing
 from . import application, citus, machine, redis, sentinel, service, startup
@@ -51,6 +52,9 @@ class Evidence:
     start_obstacles: dict[str, list[Finding]] = field(default_factory=dict)
     # Why the Redis instance's next start would fail or forget data.
     redis_data: startup.DataProblem | None = None
+    # None unless the backup repository is a directory.
+    redis_repository: DirectoryState | None = None
+    citus_repository: DirectoryState | None = None
     # With the option `clients_only`, it replaces the state of the machine and its servers.
     probes: Probes | None = None
 
@@ -75,6 +79,8 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
     # These fork or switch the process's user, which is unsafe while other threads run.
     obstacles = _find_start_obstacles(spec)
     redis_data = startup.find_data_problem(spec.redis) if spec.redis else None
+    redis_repository = observe_directory(spec.redis_repository)
+    citus_repository = observe_directory(spec.citus_repository)
     app = _check_application(spec)
     cluster_health = citus.check_cluster(spec.citus) if spec.citus else None
     logs = [each.log for each in (spec.redis, spec.sentinel, spec.citus) if each and each.log]
@@ -99,6 +105,8 @@ def observe_host(spec: ProbeSpec) -> ProbeResult:
         needs_redis_py=[name for name, is_skipped in skipped.items() if is_skipped],
         start_obstacles=obstacles,
         redis_data=redis_data,
+        redis_repository=redis_repository,
+        citus_repository=citus_repository,
     )
     return ProbeResult(evidence, began=began, ended=time.time())
 

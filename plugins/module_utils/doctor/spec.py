@@ -8,6 +8,7 @@ from typing import Annotated
 from ..citus.patroni.api import Api
 from ..citus.spec import Node
 from ..etcd.spec import Peer
+from ..host.backup_repository import DirectorySpec
 from ..host.certificate import Certificate
 from ..host.records import NO_LOG, OPAQUE, FilePath, Secret
 from ..redis.source_spec import Source
@@ -124,4 +125,6 @@ class ProbeSpec:
     etcd: EtcdServer | None = None
     proxy: Annotated[ProxySpec, OPAQUE] | None = None
     listeners: list[Listener] = field(default_factory=list)
+    redis_repository: Annotated[DirectorySpec, OPAQUE] | None = None
+    citus_repository: Annotated[DirectorySpec, OPAQUE] | None = None
     clients_only: bool = False

@@ -11,6 +11,7 @@ from .diagnosis import CONTROLLER, Cause, Diagnosis, DoctorFinding, Problem, loa
 from .findings import (
     access,
     application,
+    backups,
     citus_ha,
     database,
     hosts,
@@ -34,7 +35,7 @@ from .verdict import rank_view
 
 CHECKS = (
     *(hosts, services, network, access, users, updates, replication, sentinel, members, shards, persistence),
-    *(memory, performance, application, database, citus_ha, sessions, writes, successors),
+    *(memory, performance, application, database, backups, citus_ha, sessions, writes, successors),
 )
 EXPLANATIONS = {code: explain for module in CHECKS for code, explain in getattr(module, "EXPLANATIONS", {}).items()}
 

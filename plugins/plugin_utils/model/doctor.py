@@ -40,7 +40,10 @@ from ..redis import certificates, proxies, users
 from ..redis.spec import Instance, Sentinel
 from . import etcd
 from .app_env import Client
+from .citus_backup import BackupModel
+from .citus_cluster import ClusterModel
 from .citus_proxy import CitusProxy
+from .redis_backup import Backup
 from .redis_proxy import RedisProxy
 
 
@@ -57,6 +60,7 @@ class Doctor(Client):
         services = self.read_services(self.host)
         directories = [services.redis.data_dir, services.redis.flavor.log_directory] if services.redis else []
         directories += [services.citus.data_dir] if services.citus else []
+        has_archive = services.citus and services.citus.backup
         return ProbeSpec(
             directories=list(dict.fromkeys(directories or ["/"])),
             redis=self._describe_instance(services.redis) if services.redis else None,
@@ -66,6 +70,8 @@ class Doctor(Client):
             etcd=self._describe_etcd_member(),
             proxy=self._describe_proxies() if self.host in self.groups["app"] else None,
             listeners=self._describe_listeners() if self.host in self.groups["app"] else [],
+            redis_repository=Backup(self.variables).describe_directory() if services.redis else None,
+            citus_repository=BackupModel(ClusterModel(self.variables)).describe_directory() if has_archive else None,
         )
 
     def build_diagnosis(self, inventory_options: str, limits: Limits) -> Diagnosis:

@@ -8,6 +8,8 @@ import shutil
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics as job_metrics
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.module_utils.doctor.citus import read_backups
+from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import Repository
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
 from local_citus import DATABASE, LocalCitus, create_node_template
@@ -114,6 +116,12 @@ def test_restore_across_a_gap_is_refused_and_the_point_after_the_new_backup_has_
     create_point(cluster, name="across")
     delete_segment(cluster, segment)
 
+    assert (
+        segment
+        in read_backups(
+            Repository(str(coordinator.directory / "pgbackrest.conf"), coordinator.name), coordinator.user
+        ).gap
+    )
     assert list_points(cluster) == ["first"]
     assert plan(cluster, "latest").point.name == "first"
     assert plan(cluster, "across").errors == [Message("RESTORE_WAL_INCOMPLETE", worker.name, segment, "first")]

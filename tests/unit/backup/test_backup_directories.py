@@ -5,6 +5,7 @@ import os
 import pwd
 
 import citus_specs
+import doctor_evidence
 import pytest
 import redis_specs
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
@@ -172,3 +173,14 @@ def test_only_the_confirmation_deletes_the_record_of_the_repository(confirmation
     ):
         is_deleted = any(file.path == directory.state_file and file.absent for file in units.files)
         assert is_deleted == (directory.state_file in units.units[0].files) == (confirmation == "chat:repository")
+
+
+def test_doctor_inspects_the_directories():
+    variables = {**HOSTS["a"], **citus_specs.VARIABLES, **CITUS, **REDIS, "redis_mode": "standalone"}
+    variables |= {
+        "redis_password": "password-of-the-test",
+        "redis_backup": {**REDIS["redis_backup"], "repository": "/r"},
+    }
+    want = {"hosts": {"a": variables}, "groups": dict.fromkeys(("redis", "citus", "citus_coordinator"), ["a"])}
+    probe = doctor_evidence.build_model(want).describe_probe()
+    assert (probe.redis_repository.path, probe.citus_repository.path) == ("/r", PATH)

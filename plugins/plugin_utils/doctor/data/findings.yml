@@ -174,6 +174,8 @@ __doctor_findings:
     caused_by: [disk]
     outlasts_cause: true
   BACKUP_SHRUNK: {severity: warning, topic: Persistence, means: the newest Redis backup has far less data than an earlier one}
+  BACKUP_REPOSITORY_NOT_MOUNTED: {severity: warning, topic: Persistence, means: the volume of a Redis or Citus backup repository is not mounted}
+  BACKUP_REPOSITORY_LOST: {severity: warning, topic: Persistence, means: the directory of a backup repository that was in use is missing or empty}
   FORK_SLOW: {severity: warning, topic: Persistence, means: the last fork blocked the server for a long time}
   DISK_NOT_WRITABLE: {severity: critical, topic: Persistence, means: the server cannot write to its data directory}
 
@@ -482,7 +484,13 @@ __doctor_findings:
   CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
   CITUS_ROLE_PRIVILEGED: {severity: warning, topic: Database, means: a role has an attribute or a membership that the inventory does not declare}
   CITUS_USER_UNDECLARED: {severity: warning, topic: Database, means: a user was deleted from citus_users but still exists}
-  CITUS_BACKUP_INCOMPLETE: {severity: warning, topic: Database, means: no restore point has a backup of exactly the current nodes}
+  CITUS_BACKUP_INCOMPLETE:
+    severity: warning
+    topic: Database
+    means: no restore point has a backup of exactly the current nodes
+    caused_by: [BACKUP_REPOSITORY_NOT_MOUNTED, BACKUP_REPOSITORY_LOST]
+    caused_by_peer: [BACKUP_REPOSITORY_NOT_MOUNTED, BACKUP_REPOSITORY_LOST]
+  BACKUP_WAL_GAP: {severity: warning, topic: Database, means: the repository lacks a backup or a WAL file of the newest restore point}
   CITUS_BACKUP_UNREADABLE: {severity: warning, topic: Database, means: a primary cannot read the backup repository}
   CITUS_NOT_ENABLED: {severity: warning, topic: Database, means: the unit does not start at boot}
   CITUS_RESTART_PENDING: {severity: warning, topic: Database, means: the server has not been restarted since an upgrade}
@@ -540,7 +548,7 @@ __doctor_findings:
     severity: warning
     topic: Database
     means: WAL archiving fails or is stalled
-    caused_by: [CITUS_BACKUP_UNREADABLE]
+    caused_by: [CITUS_BACKUP_UNREADABLE, BACKUP_REPOSITORY_NOT_MOUNTED, BACKUP_REPOSITORY_LOST]
     outlasts_cause: true
   CITUS_WAL_FILLS_DISK: {severity: critical, topic: Database, means: "the data disk is low on space because of a replication slot or failing archiving"}
   CITUS_PAGES_DAMAGED: {severity: critical, warning_on_replica: true, topic: Database, means: the server has read pages with an invalid checksum}
