@@ -219,6 +219,7 @@ class _Hosts:
             return unfinished, self.result
         if stage not in ("", "follow_up"):
             errors += major_upgrade.validate(nodes, self.reports, stage, self._list_upgrade_confirmations())
+            errors += self._find_unfinished_restores() if stage == "begin" else ()
             return errors, self.result
         if not (has_errors or errors) and (renamed := self._find_renamed_clusters()):
             # The other checks would describe the empty database cluster that has the new name.
@@ -420,12 +421,18 @@ class _Hosts:
             observed = self.observed[host]
             for error in [*report.errors, *(observed.catalog.errors if observed.catalog else ())]:
                 yield name_hosts(error, [host])
-            if any(path.endswith(f"/{journal.CLOSED}") for path in observed.node_facts.files):
+        yield from self._find_unfinished_restores()
+
+    def _find_unfinished_restores(self) -> Iterator[Finding]:
+        for node in (each for each in self.cluster.nodes if each.host in self.reports):
+            if any(path.endswith(f"/{journal.CLOSED}") for path in self.observed[node.host].node_facts.files):
+                old = major_upgrade.find_old_cluster(node, self.reports[node.host])
+                version = f" with postgresql_version: '{old.version}'" if old else ""
                 yield Finding(
                     "CITUS_RESTORE_IN_PROGRESS",
-                    f"{host} is being restored and rejects clients",
-                    f"Finish the restore: cistern.core.citus_restore -e cistern_target={self.cluster.database} "
-                    "-e citus_restore_to=latest",
+                    f"{node.host} is being restored and rejects clients",
+                    f"Finish the restore{version}: cistern.core.citus_restore "
+                    f"-e cistern_target={self.cluster.database} -e citus_restore_to=latest",
                 )
 
     def _find_broken_exporters(self) -> Iterator[Finding]:

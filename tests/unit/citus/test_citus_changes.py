@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host import fs, recor
 from ansible_collections.cistern.core.plugins.module_utils.host.claims.observe import list_postgres_clusters
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
-from ansible_collections.cistern.core.plugins.module_utils.host.files import File, FileState
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File, FileState, Fingerprint
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import check, spec
 from ansible_collections.cistern.core.plugins.plugin_utils.common.results import Register
@@ -147,10 +147,10 @@ def test_refuses_to_create_an_empty_cluster_next_to_the_one_that_the_node_had(va
     assert validate(describe_installed(), **variables) == ([Message("CITUS_NAME_CHANGED", *values)], None)
 
 
-def upgrade(report, confirmed=("chat",)):
+def upgrade(report, confirmed=("chat",), parts=None):
     """Validate the upgrade of a single node."""
     request = {"operation": "citus_upgrade", "target": "chat", "confirmed": [*confirmed]}
-    return validate(report, request=request, hosts={"c": HOSTS["c"]})
+    return validate(report, parts, request=request, hosts={"c": HOSTS["c"]})
 
 
 def test_only_a_confirmed_upgrade_accepts_a_newer_major_version():
@@ -165,6 +165,13 @@ def test_only_a_confirmed_upgrade_accepts_a_newer_major_version():
 def test_major_upgrade_refuses_another_change(change):
     older = describe_installed(**{"version": "15", "user": "chat_app", **change})
     assert upgrade(older) == ([Message("CITUS_UPGRADE_OTHER_CHANGE")], None)
+
+
+def test_major_upgrade_refuses_a_cluster_that_is_being_restored():
+    """It would admit clients to nodes whose data is from different times."""
+    facts = Facts(files={"/var/lib/cistern/citus-backup/citus/restoring": Fingerprint("", "", "", "")})
+    older = describe_installed(version="15", user="chat_app")
+    assert upgrade(older, parts={"facts": facts}) == ([Message("CITUS_RESTORE_IN_PROGRESS", 15)], None)
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ import time
 from dataclasses import replace
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
+from ansible_collections.cistern.core.plugins.module_utils.citus.restore import apply, journal
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore.points import StanzaRequest
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
@@ -208,8 +208,35 @@ def test_refuses_a_record_of_an_earlier_restore_that_names_another_directory(nod
     node.go()
     forged = replace(journal.read_journal(node.state).finished, former=str(tmp_path))
     journal.write_journal(node.state, journal.Journal(earlier=forged))
+    assert not can_undo(node)
     with raises(Refused, "RESTORE_JOURNAL_INVALID"):
-        node.go("fetch", point=FORMER)
+        node.go(point=FORMER)
+    assert node.serves() and tmp_path.is_dir()
+
+
+def test_restore_works_after_the_data_directory_has_moved(node):
+    """A major upgrade moves it."""
+    node.go()
+    moved = node.data.parents[1] / "17/citus"
+    shutil.copytree(node.data, moved)
+    node.data = moved
+    node.spec = replace(node.spec, node=replace(node.spec.node, version="17", data_dir=str(moved)))
+    assert not can_undo(node)
+    node.go(point="evening")
+    assert node.serves() and node.has() == ("evening", ["noon"]) and can_undo(node)
+
+
+def test_restore_cannot_be_undone_after_a_major_upgrade_that_kept_the_path(node):
+    (node.data / "PG_VERSION").write_text("15\n")
+    node.go()
+    for version in ("15", "17"):
+        (node.data / "PG_VERSION").write_text(f"{version}\n")
+        node.spec = replace(node.spec, node=replace(node.spec.node, version=version))
+        assert can_undo(node) == (version == "15")
+
+
+def can_undo(node):
+    return apply.inspect_disk(node.spec.node, journal.read_journal(node.state)).has_previous
 
 
 @pytest.mark.parametrize("content", ["{", '{"state": "lost"}', '{"incoming": ["/"]}', '{"state": "closed"}'])

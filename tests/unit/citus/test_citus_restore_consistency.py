@@ -43,7 +43,7 @@ class Cluster:
         """Run all phases and return the problems."""
         journals = {host: journal.read_journal(node.state) for host, node in self.nodes.items()}
         disks = {
-            host: replace(apply.inspect_disk(str(node.data), journals[host]), free=1 << 40)
+            host: replace(apply.inspect_disk(node.spec.node, journals[host]), free=1 << 40)
             for host, node in self.nodes.items()
         }
         request = restore.Request(to, TARGETS, database="chat", confirmed=["chat"])

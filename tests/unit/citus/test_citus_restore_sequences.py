@@ -93,7 +93,7 @@ class Cluster:
     def plan(self, to, confirmed=()):
         journals = self.read_journals()
         disks = {
-            host: replace(apply.inspect_disk(str(node.data), journals[host]), free=1 << 40)
+            host: replace(apply.inspect_disk(node.spec.node, journals[host]), free=1 << 40)
             for host, node in self.nodes.items()
         }
         targets = [

@@ -13,10 +13,10 @@ from ...host.programs import BackupJobRunner
 from .. import client
 from ..data_directory import is_mount_point
 from ..spec import SUPERUSER
-from .journal import Journal, read_journal, write_journal
+from .journal import Journal, is_part_of_restore, read_journal, write_journal
 from .node import Restore, find_previous_data, read_next_xid
 from .points import Listing, ListRequest
-from .spec import Disk, RestorePlan, RestoreResult, RestoreSpec
+from .spec import Disk, RestoreNode, RestorePlan, RestoreResult, RestoreSpec
 from .steps import RestoreStep, RollBack, select_step_types
 
 FAILURES = (Refused, Failed, RuntimeError, OSError, client.Error, client.Absent)
@@ -70,7 +70,7 @@ def describe_failure(error: Exception) -> Finding:
 def observe_restore(spec: RestoreSpec, programs: BackupJobRunner) -> RestoreResult:
     """Return the node's restore progress, free disk space, restore points and backups."""
     journal = read_journal(spec.state)
-    disk = inspect_disk(spec.node.data_dir, journal)
+    disk = inspect_disk(spec.node, journal)
     next_xid = read_next_xid(spec.node.port) if disk.has_previous else 0
     result = RestoreResult(journal=journal, disk=disk, observed_at=int(time.time()), next_xid=next_xid)
     try:
@@ -93,7 +93,14 @@ def _require_readable_repository(directory: str) -> None:
         raise Refused(Finding("RESTORE_SOURCE_UNREADABLE", problem, remedy)) from error
 
 
-def inspect_disk(data_dir: str, journal: Journal) -> Disk:
-    data_dir = data_dir.rstrip("/")
+def inspect_disk(node: RestoreNode, journal: Journal) -> Disk:
+    data_dir = node.data_dir.rstrip("/")
     free = fs.read_free_bytes(os.path.dirname(data_dir)) + fs.measure_tree(f"{data_dir}.restore")
-    return Disk(data_dir, is_mount_point(data_dir), free, bool(find_previous_data(data_dir, journal)))
+    return Disk(data_dir, is_mount_point(data_dir), free, _is_usable(find_previous_data(data_dir, journal), node))
+
+
+def _is_usable(previous: str, node: RestoreNode) -> bool:
+    """The data from before the last restore can predate a major upgrade or another citus_data_dir."""
+    if not is_part_of_restore(previous, node.data_dir):
+        return False
+    return fs.read_text_or_empty(f"{previous}/PG_VERSION").strip() in ("", node.version)

@@ -97,20 +97,25 @@ def read_journal(directory: str) -> Journal:
         raise Refused(Finding("RESTORE_JOURNAL_INVALID", f"{path} is not a restore journal: {error}")) from error
 
 
+def is_part_of_restore(path: str, data_dir: str) -> bool:
+    """Whether a restore of `data_dir` can have recorded `path`."""
+    return bool(re.fullmatch(re.escape(data_dir.rstrip("/")) + r"\.(restore|(before|tablespaces)-\w+)", path))
+
+
 def validate_paths(journal: Journal, directory: str, data_dir: str) -> None:
-    """Raise Refused unless a restore of `data_dir` can have recorded the journal's paths.
+    """Raise Refused unless a restore of `data_dir` can have recorded the paths of an unfinished restore.
 
     The user postgres can write the journal, and root renames, deletes and hands over the directories that it names.
+    A finished restore can predate another citus_data_dir. Only an undo uses one of its paths, as `incoming`.
     """
-    pattern = re.escape(data_dir.rstrip("/")) + r"\.(restore|(before|tablespaces)-\w+)"
-    earlier = journal.earlier.former if journal.earlier else ""
-    for path in filter(None, (journal.incoming, journal.tablespaces, journal.former, earlier)):
-        if not re.fullmatch(pattern, path):
+    paths = () if journal.state == "done" else (journal.incoming, journal.tablespaces, journal.former)
+    for path in filter(None, paths):
+        if not is_part_of_restore(path, data_dir):
             raise Refused(
                 Finding(
                     "RESTORE_JOURNAL_INVALID",
                     f"{os.path.join(directory, NAME)} names {path!r}, which is not part of a restore of {data_dir}",
-                    "If citus_data_dir has changed since the last restore, delete that file",
+                    "If citus_data_dir has changed since that restore began, delete that file",
                 )
             )
 
