@@ -39,10 +39,13 @@
   when: __citus_check.ha
   tags: [citus, citus_upgrade]
 
-- name: Update the extensions
-  community.postgresql.postgresql_ext:
-    name: "{{ __citus_extension }}"
-    version: latest
+# In one transaction, so that no client can call a new function before its privileges are corrected.
+- name: Update the extensions and correct the privileges
+  community.postgresql.postgresql_query:
+    query:
+      - SELECT count(*) FROM pg_catalog.pg_available_extensions WHERE name = '{{ __citus_extension }}' AND installed_version <> default_version
+      - ALTER EXTENSION {{ __citus_extension }} UPDATE
+      - "{{ lookup('cistern.core.spec', 'citus.access_repair') }}"
     login_db: "{{ citus_database }}"
     login_unix_socket: "{{ __citus_node.socket_dir }}"
     login_port: "{{ citus_port }}"
@@ -51,6 +54,8 @@
   # Without pipelining, becoming an unprivileged user requires the acl package.
   vars: {ansible_pipelining: true}
   environment: "{{ __citus_local_session }}"
+  register: __citus_updated
+  changed_when: __citus_updated is not failed and __citus_updated.query_all_results[0][0]['count'] > 0
   # citus_columnar is versioned separately from citus.
   loop: "{{ __citus_packages.extensions }}"
   loop_control:

@@ -1,0 +1,61 @@
+"""The task of a minor upgrade that updates the extensions, through ansible-playbook."""
+
+import sys
+
+import plays
+import pytest
+import yaml
+from ansible_collections.cistern.core.plugins.module_utils.citus import access
+from instances import ROOT
+from local_citus import APPLICATION, DATABASE, LOCAL_DDL, MEMBERSHIPS, LocalCitus, create_node_template
+
+pytestmark = pytest.mark.real_citus
+
+STATE = f"""SELECT installed_version = default_version, rolcreaterole FROM pg_available_extensions, pg_roles
+WHERE name = 'citus' AND rolname = '{APPLICATION}'"""
+
+
+@pytest.fixture
+def node():
+    """A node with the extension's previous version, whose owner has an undeclared privilege."""
+    with create_node_template() as template, LocalCitus(template) as cluster:
+        node = cluster.coordinator
+        previous = node.value(
+            "SELECT source FROM pg_extension_update_paths('citus'), pg_extension"
+            " WHERE extname = 'citus' AND path = source || '--' || extversion ORDER BY source LIMIT 1"
+        )
+        node.sql(f"ALTER ROLE {APPLICATION} CREATEROLE; DROP EXTENSION citus", options=LOCAL_DDL)
+        node.sql(f"CREATE EXTENSION citus VERSION '{previous}'", options="-c citus.enable_version_checks=off")
+        yield node
+
+
+def update_extensions(node, directory, repair):
+    """Run the task with `repair` in place of the model's statement. Return the output."""
+    tasks = yaml.safe_load((ROOT / "roles/citus/tasks/operations/upgrade_minor.yml").read_text())
+    [task] = [each for each in tasks if each["name"].startswith("Update the extensions")]
+    arguments = task["community.postgresql.postgresql_query"]
+    arguments["query"] = ["{{ repair }}" if "citus.access_repair" in each else each for each in arguments["query"]]
+    (directory / "repair.sql").write_text(repair)
+    variables = {
+        "ansible_become": False,
+        "ansible_python_interpreter": sys.executable,
+        "citus_database": DATABASE,
+        "citus_port": node.port,
+        "repair": f"{{{{ lookup('file', '{directory}/repair.sql') }}}}",
+        "__citus_node": {"socket_dir": str(node.socket_dir), "is_primary": True},
+        "__citus_local_session": {"PGOPTIONS": LOCAL_DDL},
+        "__citus_packages": {"extensions": node.value("SELECT array_agg(extname::text) FROM pg_extension")},
+    }
+    play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [task]}
+    (directory / "play.yml").write_text(yaml.dump([play]))
+    return plays.Play([f"{directory}/play.yml", "-i", "localhost,"]).communicate(300)[0]
+
+
+def test_update_of_the_extension_commits_only_with_the_repair_of_access(node, tmp_path):
+    output = update_extensions(node, tmp_path, "SELECT 1 / 0")
+    assert "division by zero" in output and node.sql(STATE) == [(False, True)], output
+    repair = access.build_repair(access.build_query(MEMBERSHIPS, 30000))
+    for changed in (1, 0):
+        output = update_extensions(node, tmp_path, repair)
+        assert f"changed={changed}" in output and node.sql(STATE) == [(True, False)], output
+    assert node.sql(access.build_query(MEMBERSHIPS, 30000), options=LOCAL_DDL) == []
