@@ -22,12 +22,13 @@ options:
       - V(settle) completes distributed transactions, and creates a restore point.
       - V(upgrade) runs pg_upgrade. V(start) and V(verify) check the result without clients.
       - V(activate) replaces the old version, and admits clients.
-      - V(follow_up) collects statistics and resumes archiving. V(end) deletes the journal.
+      - V(follow_up) resumes archiving and copies the standbys. V(analyze) collects statistics.
+      - V(end) deletes the journal.
       - V(roll_back) and V(roll_back_standby) return to the old version.
     type: str
     choices:
-      [rehearse, stop_standby, stop, settle, upgrade, start, verify, activate, follow_up, end, roll_back,
-       roll_back_standby]
+      [rehearse, stop_standby, stop, settle, upgrade, start, verify, activate, follow_up, analyze, end,
+       roll_back, roll_back_standby]
     required: true
   node:
     description: The node with the new version. Takes the options of M(cistern.core.citus_server).
@@ -39,6 +40,7 @@ options:
     type: list
     elements: dict
     required: true
+  restore_state: {description: The directory of the journal of a restore., type: str, required: true}
   link: {description: Whether to use hard links instead of copying the data., type: bool, default: false}
   backup: {description: The C(unit) prefix and the C(state) directory of the backup jobs., type: dict}
 """

@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade.program
 from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade.spec import Journal, UpgradeSpec, read_journal
 from ansible_collections.cistern.core.plugins.module_utils.host import records, sandbox
 from citus_servers import build_spec
-from local_citus import DATABASE
+from local_citus import DATABASE, MEMBERSHIPS
 from local_postgres import run_as_os_user
 
 OLD, NEW = "old", "new"
@@ -30,6 +30,9 @@ class LocalUpgrade(contextlib.ExitStack):
             cluster.value("SELECT extversion FROM pg_extension WHERE extname = 'citus'").partition("-")[0],
             [],
         )
+        # The settings that the new version gets when it admits clients.
+        self.new_settings = {}
+        self.notes = []
         self._servers = {node.name: node for node in cluster.nodes}
         self.enter_context(mock.patch.object(sandbox, "USES_SYSTEMD", False))
         self.enter_context(mock.patch("os.sync"))
@@ -43,7 +46,8 @@ class LocalUpgrade(contextlib.ExitStack):
         for name, function in replacements.items():
             self.enter_context(mock.patch.object(services, name, function))
         for server in cluster.nodes:
-            run_as_os_user("cp", server.data_dir / "postgresql.conf", server.directory)
+            run_as_os_user("mkdir", "-p", server.directory / "etc/conf.d")
+            run_as_os_user("cp", server.data_dir / "postgresql.conf", server.directory / "etc")
         self.callback(self.power_off)
 
     def _get_server(self, node):
@@ -53,13 +57,16 @@ class LocalUpgrade(contextlib.ExitStack):
         server = self._get_server(node)
         for name in ("postgresql.conf", "pg_hba.conf"):
             run_as_os_user("cp", f"{node.kept_data_dir}/{name}", server.data_dir)
+        server.configure(self.new_settings)
         server.start()
 
     def load(self, server, phase):
         """Return the target of the steps, as a new call of the module would find it."""
         work, data, path = f"{server.data_dir}.upgrade", str(server.data_dir), str(server.directory / "journal")
         desired = build_spec(host=server.name, version=NEW, data_dir=data, confirm=self.confirm)
-        desired = dataclasses.replace(desired, database=dataclasses.replace(desired.database, name=DATABASE))
+        desired = dataclasses.replace(
+            desired, database=dataclasses.replace(desired.database, name=DATABASE, memberships=MEMBERSHIPS)
+        )
         nodes = [records.load(Node, each.inventory_entry()) for each in self.cluster.nodes]
         runner = Runner("test", work, [], str(server.directory / "output"))
         where = records.load(Connection, server.module_params(DATABASE))
@@ -70,15 +77,17 @@ class LocalUpgrade(contextlib.ExitStack):
 
         saved = read_journal(path)
         return Upgrade(
-            spec=UpgradeSpec(phase, desired, self.series, nodes, self.link),
+            spec=UpgradeSpec(phase, desired, self.series, nodes, str(server.directory / "restore"), self.link),
             journal=saved or Journal("stopping", OLD, NEW, data, is_primary=True, uses_links=self.link),
             journal_path=path,
             is_begun=saved is not None,
             runner=runner,
-            old=describe(data, server.directory),
+            old=describe(data, server.directory / "etc"),
             new=describe(f"{work}/data", work),
+            old_config_dir=str(server.directory / "etc"),
             share_dir=str(server.bin_dir.parents[3] / "share/postgresql" / server.major),
-            files={"pg_hba.conf": CLOSED_HBA, "postgresql.conf": (server.directory / "postgresql.conf").read_text()},
+            closed_hba=CLOSED_HBA,
+            settings=(server.directory / "etc/postgresql.conf").read_text(),
         )
 
     def rehearse(self, check_mode=False):
@@ -90,8 +99,10 @@ class LocalUpgrade(contextlib.ExitStack):
         """Run phases until a node has a problem, and return the problems."""
         for phase in phases:
             for server in self.cluster.nodes:
-                if problems := apply.apply_phase(self.load(server, phase)).problems:
-                    return problems
+                result = apply.apply_phase(self.load(server, phase))
+                self.notes += result.notes
+                if result.problems:
+                    return result.problems
         return []
 
     def run(self):
@@ -106,7 +117,7 @@ class LocalUpgrade(contextlib.ExitStack):
         if must_roll_back:
             self.problems += (failures := self._apply("roll_back"))
             return "incomplete" if failures else "rolled back"
-        self.problems = self.problems or self._apply("activate", "follow_up", "end")
+        self.problems = self.problems or self._apply("activate", "follow_up", "analyze", "end")
         return "incomplete" if self.problems else "finished"
 
     def power_off(self):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from ...module_utils.citus import spec as module_spec
 from ...module_utils.citus.server.spec import ServerSpec
@@ -20,6 +20,7 @@ class UpgradeOptions:
     node: ServerSpec
     citus_series: str
     nodes: list[module_spec.Node]
+    restore_state: str
     link: bool
     backup: BackupJobs | None
     problems: list[Finding]
@@ -27,12 +28,12 @@ class UpgradeOptions:
 
 class UpgradeModel(ServerModel):
     def build_options(self) -> UpgradeOptions:
-        node, server = self.node, self.build_server_spec()
+        node = self.node
         return UpgradeOptions(
-            # Only a primary starts the new version. The inspection could not tell which members those are.
-            node=replace(server, patroni=server.patroni and replace(server.patroni, is_primary=True)),
+            node=self.build_server_spec(),
             citus_series=format_series(node.citus_version),
             nodes=[each.location for each in self.nodes],
+            restore_state=node.backup_state_dir,
             link=self.is_enabled("citus_upgrade_link"),
             backup=BackupJobs(node.backup_unit, node.backup_state_dir) if node.backup else None,
             problems=self.list_problems(),

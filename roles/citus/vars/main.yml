@@ -29,7 +29,7 @@ __citus_upgrade_problems: "{{ lookup('cistern.core.spec', 'citus.upgrade_problem
 
 __citus_upgrades: "{{ not ansible_check_mode and not citus_upgrade_rehearse | default(false) | bool }}"
 __citus_upgrade_incomplete: |-
-  [CITUS_UPGRADE_INCOMPLETE] Correct the cause and repeat the command, which continues from here. See docs/citus/major-upgrade.md.
+  [CITUS_UPGRADE_INCOMPLETE] Correct the cause and repeat the command, which finishes the upgrade. See docs/citus/major-upgrade.md.
   {% for problem in __citus_upgrade_problems %}
   - {{ problem }}
   {% endfor %}

@@ -1,5 +1,6 @@
 """A major upgrade of a highly available cluster, under writes and against the hostile application. In order."""
 
+import json
 from concurrent.futures import ThreadPoolExecutor
 
 import citus_groups
@@ -18,6 +19,8 @@ COMMAND = {"cistern_target": "chat", "cistern_confirm": "chat"}
 JOURNAL = "/var/lib/cistern/citus-upgrade-citus.json"
 REMOVE_SETTING = """UPDATE pg_db_role_setting
 SET setconfig = ARRAY(SELECT each FROM unnest(setconfig) each WHERE each !~ '^force_parallel_mode=')"""
+STRICT = {"citus_patroni_config": {"synchronous_mode_strict": True}}
+RESTORE_JOURNAL = "/var/lib/cistern/citus-backup/citus/journal.json"
 NEXT = {"15": "17", "17": "18"}
 
 
@@ -134,7 +137,7 @@ def test_other_nodes_roll_back_if_a_machine_dies(playbook, old, version, options
             finished = pool.submit(run.communicate)
             wait_for(lambda: worker.run(f"grep -s placements {JOURNAL}; true"), 600)
             faults.power_off(worker)
-        assert "CITUS_UPGRADE_INCOMPLETE" in finished.result()[0], finished.result()[0]
+        assert "[CITUS_UPGRADE_INCOMPLETE] The rollback is unfinished" in finished.result()[0], finished.result()[0]
         assert any(node.is_primary() for node in old.groups[0])
         faults.power_on(worker)
         assert "CITUS_UPGRADE_ROLLED_BACK" in playbook.run(variables, fails=True, name="citus_upgrade").output
@@ -142,9 +145,29 @@ def test_other_nodes_roll_back_if_a_machine_dies(playbook, old, version, options
     assert_intact(old, options, contents)
 
 
-def test_upgrade_keeps_all_data_and_finishes_the_job(playbook, new, version, options, contents, record_recovery):
+def assert_own_settings_apply(cluster):
+    for node in cluster.nodes.values():
+        assert node.value("SELECT current_setting('site.node')") == node.name
+        assert "SITE=own" in node.run(f"systemctl show -p Environment patroni@{node.vars['postgresql_version']}-citus")
+
+
+def test_upgrade_in_strict_mode_keeps_all_data_and_finishes_the_job(
+    playbook, old, new, version, options, contents, record_recovery
+):
+    playbook.run(STRICT, name="citus")
+    for node in old.nodes.values():
+        suffix = f"postgresql/{node.vars['postgresql_version']}/citus"
+        node.run(f"""echo "site.node = '{node.name}'" > /etc/{suffix}/conf.d/90-site.conf""")
+        drop_in = f"/etc/systemd/system/patroni@{node.vars['postgresql_version']}-citus.service.d/site.conf"
+        node.run(f"(echo '[Service]'; echo Environment=SITE=own) > {drop_in} && systemctl daemon-reload")
+        # The record of an earlier restore must not prevent the one in the next test.
+        record = json.dumps({"state": "done", "id": 1, "former": f"/var/lib/{suffix}.before-20270101T000000Z"})
+        node.run(f"echo '{record}' > {RESTORE_JOURNAL}")
     with citus_transfers.Transfers(options) as load:
-        print(playbook.run({**version, **COMMAND}, name="citus_upgrade").output)
+        output = playbook.run({**version, **STRICT, **COMMAND}, name="citus_upgrade").output
+    print(output)
+    assert "CITUS_UPGRADE_NO_FAILOVER" in output and "CITUS_UPGRADE_ANALYZE_FAILED" not in output
+    assert_own_settings_apply(new)
     load.assert_nothing_lost()
     record_recovery("major upgrade", load.measure_outage(), "a small database")
     assert_intact(new, options, contents)
@@ -156,14 +179,14 @@ def test_upgrade_keeps_all_data_and_finishes_the_job(playbook, new, version, opt
     user = worker.vars["citus_users"][0]
     with psycopg.connect(**{**options, "user": user["name"], "password": user["password"]}) as connection:
         assert connection.execute("SELECT count(*) FROM notes").fetchone() == (2000,)
-    assert playbook.run(version).changed == 0
-    wait_for(lambda: "no problems found" in playbook.start(version, name="doctor").communicate()[0], 180)
+    assert playbook.run({**version, **STRICT}).changed == 0
+    wait_for(lambda: "no problems found" in playbook.start({**version, **STRICT}, name="doctor").communicate()[0], 180)
 
 
 def test_new_version_restores_its_backup_and_fails_over(playbook, new, version, options, contents):
-    playbook.run({**version, "cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
+    playbook.run({**version, **STRICT, "cistern_target": "chat", "citus_restore_to": "latest"}, name="citus_restore")
     worker = new.wait_until_redundant()[1]
-    playbook.run({**version, "cistern_target": worker.name}, name="citus_switchover")
+    playbook.run({**version, **STRICT, "cistern_target": worker.name}, name="citus_switchover")
     assert_intact(new, options, contents)
 
 
@@ -174,6 +197,7 @@ def test_documented_way_back_and_a_second_upgrade_with_hard_links(playbook, old,
     for node in old.wait_until_redundant().values():
         node.run("systemctl start cistern-citus-backup-citus@verify")
     with citus_transfers.Transfers(options) as load:
-        playbook.run({**version, **COMMAND, "citus_upgrade_link": True}, name="citus_upgrade")
+        playbook.run({**version, **STRICT, **COMMAND, "citus_upgrade_link": True}, name="citus_upgrade")
     load.assert_nothing_lost()
+    assert_own_settings_apply(new)
     assert_intact(new, options, contents)

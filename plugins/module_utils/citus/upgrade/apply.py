@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import contextlib
+import glob
 import time
 from collections.abc import Callable
 
+from ...host import fs
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity, format_all
 from ...host.interruption import require_active_run
@@ -16,7 +19,7 @@ from ..server.apply import FAILURES as SERVER_FAILURES
 from . import checks, plan
 from .node import Upgrade, find_upgrade
 from .observe import observe_upgrade
-from .rehearsal import rehearse
+from .rehearsal import rehearse, rehearse_standby
 from .spec import UpgradeResult, UpgradeSpec
 
 FAILURES = (*SERVER_FAILURES, Failed)
@@ -31,6 +34,9 @@ def run_phase(spec: UpgradeSpec, check_mode: bool, begin_changes: Callable[[], N
     if check_mode:
         return run_rehearsal(node, check_mode)
     begin_changes()
+    if spec.phase == "follow_up":
+        # An interrupted run may wait for the same copy for hours, so this phase takes no lock.
+        return apply_phase(node)
     # The module of an interrupted run may still wait for a program.
     node.runner.stop_all()
     with hold_machine_lock(f"citus-upgrade-{spec.node.cluster}"):
@@ -45,7 +51,8 @@ def apply_phase(node: Upgrade) -> UpgradeResult:
             require_active_run()
         done.append(str(step))
         try:
-            step.apply(node)
+            with node.watch() if step.is_watched else contextlib.nullcontext():
+                step.apply(node)
         except FAILURES as error:
             problems = [each.about(f"Failed to {step.describe()}") for each in _list_causes(error)]
             break
@@ -60,17 +67,19 @@ def run_rehearsal(node: Upgrade, check_mode: bool) -> UpgradeResult:
     except FAILURES as error:
         return UpgradeResult(problems=_list_causes(error))
     problems, seconds = [*checks.find_problems(node.spec, state, time.time())], None
-    if not state.is_primary:
-        return UpgradeResult(problems=problems, is_primary=False)
     if not check_mode and {each.code for each in problems}.isdisjoint(checks.PREVENT_REHEARSAL):
         try:
-            seconds = rehearse(node)
+            with node.watch(is_serving=True):
+                if state.is_primary:
+                    seconds = rehearse(node)
+                else:
+                    rehearse_standby(node)
         except FAILURES as error:
-            problem = (
-                f"the schema cannot be upgraded to PostgreSQL {node.spec.node.version}: {client.format_error(error)}"
-            )
+            problem = f"the rehearsal with PostgreSQL {node.spec.node.version} failed: {client.format_error(error)}"
             remedy = "Correct the object or the setting that the error names, or install a later minor release"
             problems.append(Finding("CITUS_UPGRADE_REHEARSAL_FAILED", problem, remedy))
+    if not state.is_primary:
+        return UpgradeResult(problems=problems, is_primary=False)
     if node.backups and not check_mode:
         try:
             # Otherwise, the restore point would fail during the outage.
@@ -87,7 +96,10 @@ def _list_causes(error: Exception) -> list[Finding]:
 
 
 def _describe_kept_data(node: Upgrade) -> list[Finding]:
-    paths, version = f"{quote_shell(node.kept_data_dir)} {node.old_config_dir}", node.journal.old_version
+    prefix, version = glob.escape(node.journal.old_data_dir), node.journal.old_version
+    of_restores = [*fs.glob(f"{prefix}.before-[0-9]*T*Z"), *fs.glob(f"{prefix}.restore")]
+    copies = [path for path in of_restores if fs.read_text_or_empty(f"{path}/PG_VERSION").strip() == version]
+    paths = quote_shell(node.kept_data_dir, node.old_config_dir, *copies)
     state = "can no longer be used" if node.journal.uses_links else "is kept"
     remedy = (
         f"To delete it, run `rm -r {paths}`. Unless another cluster needs it, remove the package postgresql-{version}"

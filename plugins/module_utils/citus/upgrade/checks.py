@@ -6,20 +6,20 @@ from collections.abc import Iterator
 
 from ...host.findings import Finding, Severity
 from ...host.formatting import format_pg_size
-from ...host.quoting import format_extra_variable
+from ...host.quoting import format_extra_variable, quote_identifier
 from .observe import DatabaseFacts, UpgradeState
 from .spec import UpgradeSpec
 
 # For the catalogs and the WAL of the new cluster and of the rehearsal.
 SPARE_BYTES = 1 << 30
 VERIFIED_WITHIN_HOURS = 24
-# The estimate's assumptions: the speed of the disk, and the time to stop and start the services.
+# The estimate's assumptions: the speed of the disk and the network, and the time to stop and start the services.
 COPY_BYTES_PER_SECOND, SERVICE_SECONDS, PATRONI_SECONDS = 100 << 20, 25, 25
 MAX_NAMES = 10
-# With these problems, the rehearsal would fill the disk, run the application's code or use files outside its copy.
+# With these problems, the rehearsal would fail, fill the disk, run the application's code or leave its copy.
 PREVENT_REHEARSAL = (
     *("CITUS_DISK_SPACE_INSUFFICIENT", "CITUS_UNTRUSTED_CODE", "CITUS_UPGRADE_NAME_RESERVED"),
-    *("CITUS_UPGRADE_TABLESPACES", "CITUS_UPGRADE_DATA_DIR_UNUSABLE"),
+    *("CITUS_UPGRADE_TABLESPACES", "CITUS_UPGRADE_DATA_DIR_UNUSABLE", "CITUS_UPGRADE_CATALOG_OBJECTS"),
 )
 
 
@@ -42,6 +42,13 @@ def find_problems(spec: UpgradeSpec, state: UpgradeState, now: float) -> Iterato
     elif state.leftover:
         problem = f"the upgrade must create {state.leftover}, which exists, perhaps from an earlier upgrade"
         yield Finding("CITUS_UPGRADE_DATA_DIR_UNUSABLE", problem, "Move that directory away")
+    if state.outdated_files:
+        problem = f"the old version's configuration directory is named in {_join(state.outdated_files)}"
+        remedy = "Use a relative path for an include, and move other files out of that directory"
+        yield Finding("CITUS_UPGRADE_OLD_PATH", problem, remedy)
+    for source, target in state.outdated_drop_ins.items():
+        problem = f"{source} names a path or a unit of the old version"
+        yield Finding("CITUS_UPGRADE_OLD_PATH", problem, f"Create {target} with the lines for the new version")
     needed = SPARE_BYTES + (0 if spec.link else state.data_bytes)
     if state.free_bytes < needed:
         problem = f"{node.data_dir} has {format_pg_size(state.free_bytes)} free, but needs {format_pg_size(needed)}"
@@ -78,6 +85,12 @@ def find_database_problems(spec: UpgradeSpec, facts: DatabaseFacts) -> Iterator[
     if facts.tablespaces:
         problem = f"the upgrade does not support the tablespaces {_join(facts.tablespaces)}"
         yield Finding("CITUS_UPGRADE_TABLESPACES", problem, "Move their objects to pg_default, and drop them")
+    for name, statements in facts.catalog_moves.items():
+        problem = f"pg_upgrade would lose the objects that were created in pg_catalog of {quote_identifier(name)}"
+        # Each primary reports its own objects, whether or not Citus has distributed them.
+        script = "; ".join(["SET citus.enable_ddl_propagation = off", *statements])
+        remedy = f"Run in that database on this node, as postgres: {script};"
+        yield Finding("CITUS_UPGRADE_CATALOG_OBJECTS", problem, remedy)
     if facts.reserved_names:
         problem = f"Citus needs these names for the upgrade: {_join(facts.reserved_names)}"
         yield Finding("CITUS_UPGRADE_NAME_RESERVED", problem, "Rename or drop these objects")
@@ -120,6 +133,15 @@ def describe_outlook(spec: UpgradeSpec, state: UpgradeState, rehearsed_seconds: 
     text = f"expect an outage of about {seconds:.0f} s, with {format_pg_size(state.data_bytes)} {method}"
     text += ", plus the time for the schema, which only the rehearsal measures" if rehearsed_seconds is None else ""
     yield Finding("CITUS_UPGRADE_OUTAGE", text, severity=Severity.NOTE)
+    if (patroni := spec.node.patroni) and (standbys := len(patroni.members) - 1):
+        # All standbys read from the primary at the same time, also with hard links.
+        seconds = PATRONI_SECONDS + standbys * state.data_bytes / COPY_BYTES_PER_SECOND
+        text = (
+            f"after the outage, expect about {seconds:.0f} s without failover in this group, until a standby is copied"
+        )
+        if patroni.settings.synchronous_mode and patroni.settings.synchronous_mode_strict:
+            text += ". With synchronous_mode_strict, commits also wait for that long"
+        yield Finding("CITUS_UPGRADE_NO_FAILOVER", text, severity=Severity.NOTE)
     if state.backup.newest:
         text = f"the backup {state.backup.newest} precedes the upgrade, with a restore point after the last write"
         yield Finding("CITUS_UPGRADE_BACKUP", text, severity=Severity.NOTE)

@@ -8,7 +8,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from .. import access
 from ..client import Session
+from ..server.settings import build_access_query
+from ..server.spec import ServerSpec
 
 # The tables that the rehearsal copies. The others are empty or refer to OIDs that pg_upgrade does not preserve.
 REHEARSED_TABLES = ("local_group", "node", "colocation", "partition", "shard", "placement")
@@ -68,6 +71,14 @@ def restore(session: Session) -> None:
     """Reverse park() in the new version, unless that is done."""
     if session.fetch_column(str, _PARKED):
         session.execute("SELECT citus_finish_pg_upgrade()")
+
+
+def repair_access(session: Session, node: ServerSpec) -> None:
+    """Correct the roles' settings and privileges for the new version, as a run would, but before clients connect.
+
+    With synchronous_mode_strict, a later commit would also wait for a standby.
+    """
+    session.execute(access.build_repair(build_access_query(node)))
 
 
 def copy_tables(source: Session, target: Session) -> None:

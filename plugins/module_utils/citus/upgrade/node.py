@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+from contextlib import AbstractContextManager
 from dataclasses import dataclass, field, replace
 
 from ...host import fs
@@ -10,10 +11,12 @@ from ...host.facts import read_memory_mb
 from ...host.findings import Finding
 from ...host.programs import BackupJobRunner
 from .. import sandbox
+from ..patroni import spec as patroni_spec
 from ..server.identity import list_installed_clusters
 from ..server.observe import add_settings, read_installed_version
-from ..server.spec import format_config_dir
+from ..server.spec import format_config_dir, format_unit_name
 from ..spec import SUPERUSER, Connection
+from . import operator_files, watchdog
 from .programs import Instance, Runner
 from .spec import JOURNAL_DIR, Journal, UpgradeSpec, format_journal_path, read_journal, write_journal
 
@@ -33,10 +36,12 @@ class Upgrade:
     old: Instance
     # Its data directory is in `runner.work` until the upgrade is committed.
     new: Instance
+    old_config_dir: str
     # Of the new version.
     share_dir: str
-    # {name in `runner.work`: content}
-    files: dict[str, str]
+    # The content of pg_hba.conf for both versions, and of Cistern's file in conf.d for the new one.
+    closed_hba: str
+    settings: str
     notes: list[Finding | str] = field(default_factory=list)
 
     def save(self, **changes: object) -> None:
@@ -47,8 +52,23 @@ class Upgrade:
     def create_work_directory(self) -> None:
         self.remove_work_directory()
         fs.makedirs(self.runner.work, 0o700, fs.get_owner(SUPERUSER))
-        for name, text in self.files.items():
-            fs.write_text(f"{self.runner.work}/{name}", text, 0o600, owner=fs.get_owner(SUPERUSER))
+        fs.write_text(f"{self.runner.work}/pg_hba.conf", self.closed_hba, 0o600, owner=fs.get_owner(SUPERUSER))
+
+    def write_new_settings(self) -> None:
+        """Give the closed server of the new version the inventory's settings and the operator's files."""
+        work = self.runner.work
+        operator_files.copy(self.old_config_dir, f"{work}/etc", self.spec.node)
+        with fs.as_user(SUPERUSER):
+            fs.makedirs(f"{work}/etc/conf.d")
+            fs.write_text(f"{work}/etc/conf.d/{os.path.basename(self.spec.node.conf.path)}", self.settings, 0o600)
+            fs.write_text(f"{work}/postgresql.conf", "include_dir 'etc/conf.d'\n", 0o600)
+
+    def watch(self, is_serving: bool = False) -> AbstractContextManager[None]:
+        """Return a context that ends if its work stalls. With `is_serving`, it leaves the old server alone."""
+        if is_serving:
+            return watchdog.kill_when_stalled(watchdog.Scope(self.runner.work))
+        units = [self.old_unit, *([f"{self.spec.backup.unit}@point.service"] if self.spec.backup else [])]
+        return watchdog.kill_when_stalled(watchdog.Scope(self.runner.work, self.old.data_dir, units))
 
     def remove_work_directory(self) -> None:
         """End the programs that use the directory, and delete it with the clusters in it."""
@@ -70,8 +90,9 @@ class Upgrade:
         return self.journal.old_data_dir + suffix
 
     @property
-    def old_config_dir(self) -> str:
-        return format_config_dir(self.journal.old_version, self.spec.node.cluster)
+    def old_unit(self) -> str:
+        format_name = patroni_spec.format_unit_name if self.spec.node.patroni else format_unit_name
+        return format_name(self.journal.old_version, self.spec.node.cluster)
 
     @property
     def old_patroni_config(self) -> str:
@@ -80,13 +101,6 @@ class Upgrade:
     @property
     def backups(self) -> BackupJobRunner | None:
         return BackupJobRunner(self.spec.backup.unit, self.spec.backup.state, "citus") if self.spec.backup else None
-
-
-def read_operator_settings(config_dir: str, own_name: str) -> dict[str, str]:
-    """Return {name: content} of the files in conf.d that Cistern has not written."""
-    with fs.as_user(SUPERUSER):
-        found = {os.path.basename(path): fs.read_text_or_empty(path) for path in fs.glob(f"{config_dir}/conf.d/*.conf")}
-    return {name: text for name, text in found.items() if name != own_name}
 
 
 def _describe_old_cluster(spec: UpgradeSpec) -> Journal | None:
@@ -113,8 +127,6 @@ def find_upgrade(spec: UpgradeSpec) -> Upgrade | None:
         f"cistern-citus-upgrade-{node.cluster}", work, writable, f"{JOURNAL_DIR}/citus-upgrade-{node.cluster}.log"
     )
     desired = add_settings(node, read_memory_mb(), len(os.sched_getaffinity(0)), read_installed_version(node.version))
-    own_name = os.path.basename(node.conf.path)
-    settings = {**read_operator_settings(config_dir, own_name), own_name: desired.conf.text or ""}
     access = {"hba_file": f"{work}/pg_hba.conf", "ident_file": f"{config_dir}/pg_ident.conf"}
 
     def describe(version: str, data_dir: str, **own: str) -> Instance:
@@ -129,6 +141,8 @@ def find_upgrade(spec: UpgradeSpec) -> Upgrade | None:
         runner=runner,
         old=describe(journal.old_version, journal.old_data_dir, config_file=f"{config_dir}/postgresql.conf"),
         new=describe(node.version, f"{work}/data", config_file=f"{work}/postgresql.conf", archive_mode="off"),
+        old_config_dir=config_dir,
         share_dir=f"/usr/share/postgresql/{node.version}",
-        files={"pg_hba.conf": CLOSED_HBA, "postgresql.conf": "\n".join(settings[name] for name in sorted(settings))},
+        closed_hba=CLOSED_HBA,
+        settings=desired.conf.text or "",
     )

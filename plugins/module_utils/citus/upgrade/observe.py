@@ -10,9 +10,11 @@ from ...host import fs, records
 from ...host.errors import Refused
 from ...host.findings import Finding
 from .. import client, cluster
+from ..catalog_objects import find_catalog_objects
 from ..data_directory import inspect_data_directory, is_mount_point
 from ..patroni import api
 from ..spec import map_endpoints_to_hosts
+from . import operator_files
 from .node import Upgrade
 
 DATABASES = "SELECT datname::text FROM pg_database WHERE datallowconn"
@@ -43,6 +45,8 @@ class DatabaseFacts:
     citus_version: str = ""
     # {database: its extensions}
     extensions: dict[str, list[str]] = field(default_factory=dict)
+    # {database: the statements that move the users' objects out of pg_catalog}
+    catalog_moves: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -77,6 +81,10 @@ class UpgradeState:
     can_link: bool = True
     # A directory that the upgrade would create, but that has files or exists already.
     leftover: str = ""
+    # The operator's files that name the old version's configuration directory.
+    outdated_files: list[str] = field(default_factory=list)
+    # {drop-in that names the old version: the path at which the new version needs its own}
+    outdated_drop_ins: dict[str, str] = field(default_factory=dict)
     # The members of Patroni and of the Citus cluster that the inventory omits.
     unknown_nodes: list[str] = field(default_factory=list)
     # Only the coordinator has these.
@@ -110,6 +118,8 @@ def observe_upgrade(node: Upgrade) -> UpgradeState:
         is_target_free=not (is_nested or fs.islink(target) or is_mount_point(target)),
         leftover=created if is_occupied else "",
         can_link=fs.statvfs(node.runner.work).f_fsid == fs.statvfs(node.old.data_dir).f_fsid,
+        outdated_files=operator_files.find_references(node.old_config_dir, spec),
+        outdated_drop_ins=operator_files.find_outdated_drop_ins(node.journal.old_version, spec),
         unknown_nodes=[each.member for each in members if each.member not in hosts.values()],
     )
     if not is_primary:
@@ -140,9 +150,14 @@ def inspect_databases(node: Upgrade, is_serving: bool) -> DatabaseFacts:
     for name in databases:
         with node.old.connect(name) as session:
             facts.extensions[name] = session.fetch_column(str, "SELECT extname::text FROM pg_extension")
+            if objects := find_catalog_objects(session):
+                facts.catalog_moves[name] = [each.statement for each in objects]
     return facts
 
 
 def _read_backup_facts(node: Upgrade) -> BackupFacts:
     text = fs.read_text_or_empty(f"{node.spec.backup.state}/facts.json") if node.spec.backup else ""
-    return records.load(BackupFacts, json.loads(text or "{}"), ignore_unknown=True)
+    facts = records.load(BackupFacts, json.loads(text or "{}"), ignore_unknown=True)
+    # A test restore from before an earlier upgrade has verified a backup of another version.
+    is_current = facts.verified_at >= fs.stat(f"{node.old.data_dir}/PG_VERSION").st_mtime
+    return facts if is_current else replace(facts, verified_at=0)

@@ -29,6 +29,8 @@ def plan_phase(phase: Phase, journal: Journal, is_begun: bool) -> list[steps.Upg
     undo = [steps.Undo] if journal.progress == "closed" else []
     plans: dict[str, list[type[steps.UpgradeStep]]] = {
         "activate": [] if is_active else [steps.Commit],
+        # The roles may have changed before a rerun.
+        "analyze": [steps.Analyze],
         "end": [steps.End],
     }
     if journal.is_primary:
@@ -38,13 +40,13 @@ def plan_phase(phase: Phase, journal: Journal, is_begun: bool) -> list[steps.Upg
             "upgrade": [steps.Prepare, steps.RunPgUpgrade, *([] if links else [steps.Unpark])],
             "start": [steps.Seal, steps.Finish] if links else [steps.Finish],
             "verify": [steps.Verify],
-            "follow_up": [steps.UpgradeStanza, steps.Analyze],
+            "follow_up": [steps.UpgradeStanza],
             "roll_back": [*undo, steps.StartOld, steps.End],
         }
     else:
         plans |= {
             "stop_standby": [steps.StopOld],
-            "follow_up": [steps.DeleteOld] if links else [],
+            "follow_up": [*([steps.DeleteOld] if links else []), steps.CopyStandby],
             "roll_back_standby": [steps.StartOld, steps.End],
         }
     if not is_begun and not phase.startswith("stop"):

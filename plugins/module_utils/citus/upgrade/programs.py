@@ -29,7 +29,7 @@ CLOSED = {
 }
 # Citus hides shards from pg_dump by default.
 OPTIONS = {**session.LOCAL_DDL_SETTINGS, "citus.override_table_visibility": "off"}
-# pg_ctl needs a limit. A crash recovery or a shutdown checkpoint can take long.
+# pg_ctl needs a limit, also within pg_upgrade. watchdog.py ends a start or a shutdown that has stalled.
 CONTROL_SECONDS = 24 * 3600
 MAX_ERROR_LINES = 12
 _ERROR = r"(?:ERROR|FATAL|PANIC): .*|from TOC entry.*|(?<=LOG:  )(?:unrecognized|invalid).*"
@@ -47,11 +47,17 @@ class Runner:
     # The output of the last program, in a directory that belongs to root.
     output: str
 
-    def run(self, *command: str, is_daemon: bool = False, logs: Sequence[str] = ()) -> None:
-        """Run a program until it exits. Raises Failed with its output and the errors in the glob patterns `logs`."""
+    def run(
+        self, *command: str, is_daemon: bool = False, logs: Sequence[str] = (), settings: Mapping[str, str] = OPTIONS
+    ) -> None:
+        """Run a program until it exits. Raises Failed with its output and the errors in the glob patterns `logs`.
+
+        `settings` apply to the program's database sessions.
+        """
         environment = [
             f"LC_ALL={BASE_LOCALE}",
-            *([] if is_daemon else [f"PGOPTIONS={session.format_options(OPTIONS)}"]),
+            f"PGCTLTIMEOUT={CONTROL_SECONDS}",
+            *([] if is_daemon else [f"PGOPTIONS={session.format_options(settings)}"]),
         ]
         words = ["env", *environment, *command]
         if sandbox.USES_SYSTEMD:
@@ -118,6 +124,11 @@ class Instance:
         options = ["--data-checksums", f"--locale={BASE_LOCALE}", "--encoding=UTF8", "--auth=reject", "--no-sync"]
         self.runner.run(f"{self.bin_dir}/initdb", *options, f"--pgdata={self.data_dir}")
 
+    def check_settings(self) -> None:
+        """Raise Failed if this version rejects the configuration files. The data directory need not exist."""
+        options = ["-D", self.runner.work, *shlex.split(self.format_options())]
+        self.runner.run(f"{self.bin_dir}/postgres", "-C", "port", *options)
+
     def start(self, *flags: str) -> None:
         """Start the server unless it is running."""
         if read_postmaster_status(self.data_dir) == "ready":
@@ -133,7 +144,7 @@ class Instance:
             self.runner.run(*self._build_control_command("stop", f"--mode={mode}"))
 
     def _build_control_command(self, *words: str) -> list[str]:
-        return [f"{self.bin_dir}/pg_ctl", *words, f"--pgdata={self.data_dir}", f"--timeout={CONTROL_SECONDS}"]
+        return [f"{self.bin_dir}/pg_ctl", *words, f"--pgdata={self.data_dir}"]
 
     @contextlib.contextmanager
     def connect(self, database: str = "") -> Iterator[client.Session]:

@@ -38,6 +38,7 @@ def rehearse(node: Upgrade) -> float:
     old, new = _isolate(node.old, f"{node.runner.work}/old"), _isolate(node.new, f"{node.runner.work}/new")
     node.create_work_directory()
     try:
+        node.write_new_settings()
         if node.spec.link:
             node.runner.run("ln", f"{node.old.data_dir}/PG_VERSION", node.runner.work)
         _copy_schema(node, old)
@@ -50,7 +51,18 @@ def rehearse(node: Upgrade) -> float:
         new.start()
         with new.connect() as session:
             metadata.restore(session)
+            metadata.repair_access(session, node.spec.node)
         return time.monotonic() - began
+    finally:
+        node.remove_work_directory()
+
+
+def rehearse_standby(node: Upgrade) -> None:
+    """Raise Failed if the new version rejects a standby's settings. The operator's files differ between nodes."""
+    node.create_work_directory()
+    try:
+        node.write_new_settings()
+        node.new.check_settings()
     finally:
         node.remove_work_directory()
 

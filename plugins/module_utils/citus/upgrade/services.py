@@ -2,34 +2,29 @@
 
 from __future__ import annotations
 
-import os
+from dataclasses import replace
 
-from ...host import fs, systemd, wait
+from ...host import fs, progress, systemd
 from ...host.errors import Failed
 from ...host.findings import Finding
 from ...host.steps import apply_steps
 from .. import client
-from ..patroni import spec as patroni_spec
+from ..data_directory import read_recovery_work
 from ..server import apply, control, plan
-from ..server.observe import inspect_server
+from ..server.observe import Server, inspect_server
 from ..server.patroni import STATE_SECONDS, Patroni
-from ..server.spec import ServerRequest, format_unit_name
+from ..server.spec import ServerRequest
 from ..server.steps import Start
-from ..spec import SUPERUSER
-from .node import Upgrade, read_operator_settings
+from . import operator_files
+from .node import Upgrade
 
 # postgresql-common lists a cluster only if its directory has a postgresql.conf.
 RETIRED_CONFIG = "postgresql.conf.upgraded"
 
 
-def _get_old_unit(node: Upgrade) -> str:
-    format_name = patroni_spec.format_unit_name if node.spec.node.patroni else format_unit_name
-    return format_name(node.journal.old_version, node.spec.node.cluster)
-
-
 def stop_old(node: Upgrade) -> None:
     """Stop the old version, and keep a reboot or a package from starting it."""
-    unit = _get_old_unit(node)
+    unit = node.old_unit
     # A masked unit has no ExecStop, and cannot be disabled.
     systemd.run_systemctl("stop", unit, seconds=None)
     if node.spec.node.patroni:
@@ -40,14 +35,16 @@ def stop_old(node: Upgrade) -> None:
 
 def start_old(node: Upgrade) -> None:
     """Start the old version. A primary must accept writes before its standbys start, or one of them would take over."""
-    unit = _get_old_unit(node)
+    unit = node.old_unit
     systemd.run_systemctl("unmask", unit)
     if node.spec.node.patroni:
         systemd.run_systemctl("enable", unit)
     systemd.run_systemctl("start", unit)
-    if node.journal.is_primary and not wait.until(lambda: _accepts_writes(node), STATE_SECONDS, 0.5):
-        problem = f"{unit} has started, but accepts no writes after {STATE_SECONDS} s"
-        raise Failed(Finding("CITUS_START_TIMEOUT", problem, f"See journalctl -u {unit}"))
+    for _elapsed in progress.follow(lambda: {"": read_recovery_work(node.old.data_dir)}, STATE_SECONDS, 0.5):
+        if not node.journal.is_primary or _accepts_writes(node):
+            return
+    problem = f"{unit} has started, but accepts no writes after {STATE_SECONDS} s without progress"
+    raise Failed(Finding("CITUS_START_TIMEOUT", problem, f"See journalctl -u {unit}"))
 
 
 def _accepts_writes(node: Upgrade) -> bool:
@@ -72,22 +69,40 @@ def retire_old(node: Upgrade) -> None:
     fs.rmtree(f"{prefix}.bin", ignore_errors=True)
 
 
-def start_new(node: Upgrade) -> None:
-    """Configure and start the new version of a primary, as a run would for a server that is stopped."""
-    request = ServerRequest(**vars(node.spec.node))
-    if request.patroni and systemd.read_unit_state(request.patroni.unit).enabled == "enabled":
-        systemd.run_systemctl("start", request.patroni.unit)
-        return
+def configure_new(node: Upgrade) -> Server:
+    """Configure the new version as a run would. A primary without Patroni also starts."""
+    # The inspection could not tell which members are the primaries.
+    patroni = node.spec.node.patroni and replace(node.spec.node.patroni, is_primary=node.journal.is_primary)
+    request = ServerRequest(**vars(replace(node.spec.node, patroni=patroni)))
     if not fs.exists(request.conf.path):
-        control.create_standby_configuration(request)
-        for name, text in read_operator_settings(node.old_config_dir, os.path.basename(request.conf.path)).items():
-            fs.write_text(f"{request.config_dir}/conf.d/{name}", text, 0o640, owner=fs.get_owner(SUPERUSER))
-    systemd.run_systemctl("unmask", request.unit)
+        operator_files.copy_drop_ins(node.journal.old_version, request)
+        control.create_standby_configuration(request)  # This reloads systemd.
+        operator_files.copy(node.old_config_dir, request.config_dir, request)
+    if node.journal.is_primary:
+        systemd.run_systemctl("unmask", request.unit)
     server = inspect_server(request, may_rotate=False)
     # Patroni starts the server. Otherwise it would disconnect the first clients again.
     steps = plan.plan_server_changes(server.spec, server.state)
-    apply_steps([step for step in steps if not (request.patroni and isinstance(step, Start))], server, apply.FAILURES)
-    if request.patroni:
-        patroni = Patroni(server)
+    apply_steps([step for step in steps if not (patroni and isinstance(step, Start))], server, apply.FAILURES)
+    return server
+
+
+def start_new(node: Upgrade) -> None:
+    """Start the new version. A standby copies its data from the primary, which must be running."""
+    spec = node.spec.node
+    if spec.patroni and systemd.read_unit_state(spec.patroni.unit).enabled == "enabled":
+        # An earlier run has come this far, and the roles may have changed since.
+        systemd.run_systemctl("start", spec.patroni.unit)
+        Patroni(inspect_server(spec, may_rotate=False)).wait_until_ready()
+        return
+    server = configure_new(node)
+    if not server.spec.patroni:
+        return
+    patroni = Patroni(server)
+    if node.journal.is_primary:
         patroni.wait_until_group_has_expired()
         patroni.take_over()
+    else:
+        patroni.start()
+        patroni.wait_until_ready()
+        patroni.wait_until_failover_is_possible()

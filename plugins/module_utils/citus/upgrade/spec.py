@@ -26,6 +26,7 @@ Phase = Literal[
     "verify",
     "activate",
     "follow_up",
+    "analyze",
     "end",
     "roll_back",
     "roll_back_standby",
@@ -70,6 +71,8 @@ class UpgradeSpec:
     node: ServerSpec
     citus_series: str
     nodes: list[Annotated[Node, OPAQUE]]
+    # The directory of the restore's journal.
+    restore_state: str
     link: bool = False
     backup: Annotated[BackupJobs, OPAQUE] | None = None
 

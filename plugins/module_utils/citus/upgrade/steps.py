@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-import itertools
+import contextlib
 from dataclasses import dataclass
+from typing import ClassVar
 
 from ...host import fs, wait
 from ...host.errors import Failed, Refused
@@ -11,25 +12,33 @@ from ...host.findings import Finding
 from ...host.programs import JobResult
 from ...host.safety import HARMLESS, Effect, Hazard, Step
 from .. import client, cluster
-from ..data_directory import format_timestamp_suffix
+from ..data_directory import format_timestamp_suffix, read_postmaster_status
+from ..restore import journal as restore_journal
 from ..restore.points import NamedPointRequest, StanzaRequest
 from ..spec import SUPERUSER, map_endpoints_to_hosts
-from . import checks, metadata, services
+from . import checks, metadata, services, statistics
 from .node import Upgrade
-from .observe import DATABASES, inspect_databases
+from .observe import inspect_databases
 from .programs import run_pg_upgrade
 from .spec import write_journal
 
-VERIFY_SECONDS = 30
-_TABLES = "SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'm', 'p') AND relpersistence <> 't'"
+VERIFY_SECONDS, CHECKPOINT_SECONDS = 30, 300
 ROLLS_BACK = Hazard(Effect.BLOCKS_WRITES, "The operator has confirmed the outage, and a failure is rolled back.")
 
 
 @dataclass(frozen=True)
 class UpgradeStep(Step[object, object, Upgrade]):
     hazard = HARMLESS
+    # Whether the watchdog may kill the node's servers if the step stalls.
+    is_watched: ClassVar[bool] = True
     old: str
     new: str
+
+
+class ServingStep(UpgradeStep):
+    """A step during which a server can have clients. Its waits have their own limits."""
+
+    is_watched = False
 
 
 class StopOld(UpgradeStep):
@@ -40,9 +49,12 @@ class StopOld(UpgradeStep):
 
     def apply(self, target: Upgrade) -> None:
         if target.journal.is_primary:
-            with target.old.connect("postgres") as session:
-                session.execute("CHECKPOINT")  # This shortens the shutdown.
+            # This only shortens the shutdown. The watchdog would take the clients' work for its progress.
+            with target.old.connect("postgres") as session, contextlib.suppress(client.Error):
+                session.execute(f"SET statement_timeout = '{CHECKPOINT_SECONDS}s'")
+                session.execute("CHECKPOINT")
         target.create_work_directory()
+        target.write_new_settings()
         target.save(progress="stopping")
         services.stop_old(target)
         target.save(progress="closed")
@@ -142,6 +154,7 @@ class Finish(UpgradeStep):
         target.new.start()
         with target.new.connect() as session:
             metadata.restore(session)
+            metadata.repair_access(session, target.spec.node)
             found = metadata.compute_checksums(session)
         if changed := [name for name, value in target.journal.checksums.items() if found.get(name) != value]:
             raise Failed(Finding("CITUS_UPGRADE_MISMATCH", f"the upgrade has changed the {', the '.join(changed)}"))
@@ -163,7 +176,7 @@ class Verify(UpgradeStep):
             raise Refused(*problems)
 
 
-class Commit(UpgradeStep):
+class Commit(ServingStep):
     code, hazard = (
         "CITUS_UPGRADE_COMMIT",
         Hazard(Effect.DESTROYS_DATA, "All nodes are verified, and the old data is kept."),
@@ -175,46 +188,51 @@ class Commit(UpgradeStep):
     def apply(self, target: Upgrade) -> None:
         target.save(progress="committed")
         services.retire_old(target)
+        # The directories that the last restore has recorded are of no use to the new version.
+        restore_journal.discard_progress(target.spec.restore_state, restore_journal.Journal())
         if target.keeps_path and not fs.exists(target.kept_data_dir):
             fs.rename(target.old.data_dir, target.kept_data_dir)
         if fs.exists(target.new.data_dir):
-            target.new.stop()
+            with target.watch(is_serving=True):
+                target.new.stop()
             # Debian keeps these in /etc.
             for name in ("postgresql.conf", "pg_hba.conf", "pg_ident.conf"):
                 fs.unlink(f"{target.new.data_dir}/{name}", missing_ok=True)
             fs.rename(target.new.data_dir, target.spec.node.data_dir.rstrip("/"))
         if target.journal.is_primary:
             services.start_new(target)
+        else:
+            services.configure_new(target)
         target.save(progress="active")
 
 
-class Analyze(UpgradeStep):
+class CopyStandby(ServingStep):
+    code = "CITUS_STANDBY_CLONE"
+
+    def describe(self) -> str:
+        return f"start PostgreSQL {self.new} as a standby, with a copy of the primary's data"
+
+    def apply(self, target: Upgrade) -> None:
+        node = target.spec.node
+        if node.patroni and node.host in node.patroni.members:  # It may have been removed before a rerun.
+            services.start_new(target)
+
+
+class Analyze(ServingStep):
     code = "CITUS_UPGRADE_ANALYZE"
 
     def describe(self) -> str:
-        return "collect the planner's statistics"
+        return "collect the planner's statistics, unless this is a standby"
 
     def apply(self, target: Upgrade) -> None:
-        """A first pass with small samples gives the planner something soon. No table may delay the standbys."""
-        with target.new.connect() as session:
-            databases = session.fetch_column(str, DATABASES)
-        failed: dict[str, set[str]] = {}
-        for samples, database in itertools.product(("1", "DEFAULT"), databases):
-            with target.new.connect(database) as session:
-                session.execute(f"SET default_statistics_target = {samples}; SET lock_timeout = '5s'")
-                for table in session.fetch_column(str, _TABLES):
-                    try:
-                        session.execute(f"ANALYZE {table}")
-                    except client.Error as error:
-                        failed.setdefault(client.format_error(error), set()).add(table)
-        remedy = "Run ANALYZE later. From PostgreSQL 17, a function in an index may need its own SET search_path"
-        for reason, tables in failed.items():
-            others = f" and {len(tables) - 1} more tables or shards" if len(tables) > 1 else ""
-            problem = f"cannot analyze {min(tables)}{others}: {reason}"
-            target.notes.append(Finding("CITUS_UPGRADE_ANALYZE_FAILED", problem, remedy).as_warning())
+        # A standby may have been removed, or its copy may have failed.
+        if not target.journal.is_primary and read_postmaster_status(target.spec.node.data_dir) != "ready":
+            return
+        target.create_work_directory()
+        target.notes += statistics.collect(target.new)
 
 
-class UpgradeStanza(UpgradeStep):
+class UpgradeStanza(ServingStep):
     code = "CITUS_UPGRADE_STANZA"
 
     def describe(self) -> str:
@@ -225,7 +243,7 @@ class UpgradeStanza(UpgradeStep):
             target.backups.run_backup_operation("stanza", JobResult, StanzaRequest(upgrade=True))
 
 
-class DeleteOld(UpgradeStep):
+class DeleteOld(ServingStep):
     code = "CITUS_UPGRADE_DELETE_OLD"
     hazard = Hazard(Effect.DESTROYS_DATA, "Hard links need a verified backup, and the new primaries serve clients.")
 
@@ -239,7 +257,7 @@ class DeleteOld(UpgradeStep):
                 fs.rmtree(path)
 
 
-class End(UpgradeStep):
+class End(ServingStep):
     code = "CITUS_UPGRADE_END"
 
     def describe(self) -> str:
@@ -269,7 +287,7 @@ class Undo(UpgradeStep):
         target.save(progress="stopping", undo=[], checksums={})
 
 
-class StartOld(UpgradeStep):
+class StartOld(ServingStep):
     code = "UNIT_START"
 
     def describe(self) -> str:

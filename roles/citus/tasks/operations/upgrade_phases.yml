@@ -43,8 +43,21 @@
   cistern.core.citus_major_upgrade: {phase: activate, upgrade: "{{ __citus_major_upgrade }}"}
   register: __citus_upgraded
 
-- name: Collect statistics, and resume WAL archiving
+- name: Stop if a node could not start the new version
+  ansible.builtin.assert:
+    that: __citus_upgrade_problems == []
+    fail_msg: "{{ __citus_upgrade_incomplete }}"
+    quiet: true
+  run_once: true
+
+# With synchronous_mode_strict, no commit finishes before this.
+- name: Copy the standbys, and resume WAL archiving
   cistern.core.citus_major_upgrade: {phase: follow_up, upgrade: "{{ __citus_major_upgrade }}"}
+  register: __citus_upgraded
+
+# Clients need them even if the previous task had a problem.
+- name: Collect statistics
+  cistern.core.citus_major_upgrade: {phase: analyze, upgrade: "{{ __citus_major_upgrade }}"}
   register: __citus_upgraded
 
 - name: Stop if a node could not finish the upgrade
@@ -54,7 +67,7 @@
     quiet: true
   run_once: true
 
-- name: Copy the standbys, update the other services and take a full backup
+- name: Update the other services, and take a full backup
   ansible.builtin.include_role:
     name: citus
     rolespec_validate: false
