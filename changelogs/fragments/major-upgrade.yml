@@ -15,6 +15,8 @@ fixed:
   - >-
     A Citus restore no longer fails with ``RESTORE_JOURNAL_INVALID`` after a major upgrade or a move of ``citus_data_dir``.
     An undo of a restore from before either is refused, and so is a major upgrade during an unfinished restore.
+  - >-
+    The rehearsal of a major upgrade no longer fails on some schemas because one of Citus's own objects "does not exist".
 changed:
   - >-
     ``cistern.core.citus_upgrade`` corrects the roles' settings and privileges before clients can use the new version of PostgreSQL or Citus.

@@ -366,3 +366,16 @@ def test_rehearsal_finds_an_object_that_passes_the_checks_of_pg_upgrade(cluster)
         assert problem.code == "CITUS_UPGRADE_REHEARSAL_FAILED" and "unknown" in problem.text
         assert upgrade.run() == "rolled back"
         assert_intact(cluster)
+
+
+def test_functions_of_the_rehearsal_share_no_oid_with_another_member_of_citus(cluster):
+    """citus_prepare_pg_upgrade() would remove that object from the extension, and pg_upgrade would fail."""
+    query = """SELECT count(*) FROM pg_depend JOIN pg_proc p ON p.oid = objid AND p.tableoid <> classid
+    WHERE deptype = 'e' AND refobjid = (SELECT oid FROM pg_extension WHERE extname = 'citus')"""
+
+    def count_and_park(session, save_undo, park=metadata.park):
+        assert session.fetch_value(int, query) == 0
+        park(session, save_undo)
+
+    with LocalUpgrade(cluster) as upgrade, mock.patch.object(metadata, "park", count_and_park):
+        rehearsal.rehearse(upgrade.load(cluster.coordinator, "rehearse"))

@@ -22,6 +22,7 @@ ISOLATED = {
     "huge_pages": "off",
     "fsync": "off",
 }
+_NEXT_OID = "SELECT max(objid)::bigint + 1 FROM pg_depend WHERE deptype = 'e'"
 
 
 def _isolate(instance: Instance, data_dir: str) -> Instance:
@@ -73,6 +74,11 @@ def _copy_schema(node: Upgrade, copy: Instance) -> None:
     options = ["--schema-only", "--binary-upgrade", "--lock-wait-timeout=10s"]
     node.runner.run(f"{copy.bin_dir}/pg_dumpall", *node.old.list_client_options(), *options, dump)
     copy.create()
+    # The dump keeps the OIDs of tables and types, but not of functions. citus_prepare_pg_upgrade() deletes rows of
+    # pg_depend by a function's OID alone, so no other member of the extension may have the same.
+    with node.old.connect() as source:
+        next_oid = source.fetch_value(int, _NEXT_OID)
+    node.runner.run(f"{copy.bin_dir}/pg_resetwal", f"--next-oid={next_oid}", f"--pgdata={copy.data_dir}")
     copy.start("-b")
     options = ["--no-psqlrc", "--quiet", "--output=/dev/null", "--set=ON_ERROR_STOP=1", "--dbname=postgres"]
     node.runner.run(f"{copy.bin_dir}/psql", *copy.list_client_options(), *options, dump)
