@@ -18,7 +18,8 @@ def get_code(case_name):
 def select_baseline(case_name):
     """Return the function that makes the healthy state which a case modifies."""
     if re.match(
-        r"etcd-|citus-(no-|multiple-|standby-|patroni-|etcd-|failover-|node-(data|foreign|address)|coord)", case_name
+        r"etcd-|citus-(no-|multiple-|standby-|patroni-|etcd-|disconnect-|failover-|node-(data|foreign|address)|coord)",
+        case_name,
     ):
         return make_healthy_citus_groups
     return make_healthy_cluster if case_name.startswith("cluster-") else make_healthy_deployment

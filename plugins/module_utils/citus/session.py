@@ -45,6 +45,9 @@ SETTINGS = {
 STORED_SETTINGS = {
     # pg_dumpall writes invalid SQL for an empty list of libraries.
     **{name: value for name, value in SETTINGS.items() if name != "local_preload_libraries"},
+    # An unqualified CREATE fails, instead of putting the object into pg_catalog, which dumps omit. Names still resolve
+    # in pg_catalog, and nobody can create a schema with the prefix pg_.
+    "search_path": "pg_no_default_schema",
     "restrict_nonsystem_relation_kind": "",
     "transaction_timeout": "0",
     "citus.create_object_propagation": "immediate",

@@ -14,8 +14,10 @@ from ..backup.pgbackrest import PgBackRest, Stanza
 from ..backup.probe import build_launcher
 from ..citus import access, data_directory, membership, session
 from ..citus.catalog import CREATED_USERS
+from ..citus.catalog_objects import QUERY, CatalogObject
 from ..citus.cluster import find_health_problems
 from ..citus.data_directory import DataDirectory
+from ..citus.patroni import disconnect
 from ..citus.patroni.api import ApiError
 from ..citus.patroni.health import Group
 from ..citus.restore.points import BaseBackup, RestorePoint
@@ -36,6 +38,7 @@ REPOSITORY_TIMEOUT_SECONDS = 15
 LOCK_WATCH_SECONDS = 5
 # Limits the size of the result.
 MAX_RESTORE_POINTS = 24
+CATALOG_OBJECTS_QUERY = f"SELECT json_agg(found) FROM ({QUERY} LIMIT 20) found"
 
 
 @dataclass(frozen=True)
@@ -48,6 +51,7 @@ class GroupMember:
     group: Group | None = None
     api_error: str = ""
     etcd_error: str = ""
+    can_close_connections: bool = True
 
 
 @dataclass(frozen=True)
@@ -83,6 +87,8 @@ class CitusState(service.ServiceState):
     is_frozen: bool = False
     # Only on a primary coordinator. Workers use other ranges.
     sequences: list[SequenceUsage] = field(default_factory=list)
+    # Only on a primary coordinator: the first of the objects that dumps omit.
+    catalog_objects: list[CatalogObject] = field(default_factory=list)
     # All TCP ports that the machine listens on.
     ports: list[int] = field(default_factory=list)
 
@@ -123,6 +129,7 @@ def collect_node_state(
     current, error = _sample_activity(server)
     is_coordinator = is_primary and metadata and metadata.group == 0
     sequences = run_json_query(server, activity.SEQUENCES_QUERY) if is_coordinator else None
+    omitted = run_json_query(server, CATALOG_OBJECTS_QUERY) if is_coordinator else None
     return CitusState(
         unit=unit,
         sockets=listeners,
@@ -143,6 +150,7 @@ def collect_node_state(
         error=error,
         is_frozen=not current and pid.isdecimal() and "\nState:\tT" in fs.read_text_or_empty(f"/proc/{pid}/status"),
         sequences=[records.load(SequenceUsage, each) for each in sequences] if isinstance(sequences, list) else [],
+        catalog_objects=records.load(list[CatalogObject], omitted or []),
         ports=sorted({each.port for each in sockets}),
     )
 
@@ -171,7 +179,10 @@ def collect_etcd_state(server: EtcdServer) -> EtcdState:
 
 def _read_member_state(server: CitusServer, patroni: Patroni) -> GroupMember:
     is_standby = run_json_query(server, "SELECT to_json(pg_is_in_recovery())")
-    member = GroupMember(None if is_standby is None else "standby" if is_standby else "primary")
+    member = GroupMember(
+        role=None if is_standby is None else "standby" if is_standby else "primary",
+        can_close_connections=disconnect.can_close_connections(),
+    )
     try:
         # Unlike /cluster, this endpoint does not query etcd.
         patroni.api.send_request("GET", "/patroni")

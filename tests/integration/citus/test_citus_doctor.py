@@ -7,14 +7,17 @@ from unittest import mock
 import psycopg2
 import pytest
 import yaml
+from ansible_collections.cistern.core.plugins.module_utils.citus.catalog_objects import CatalogObject
+from ansible_collections.cistern.core.plugins.module_utils.citus.session import STORED_SETTINGS
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection, Node
 from ansible_collections.cistern.core.plugins.module_utils.doctor import activity
 from ansible_collections.cistern.core.plugins.module_utils.doctor import citus as probe
 from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import CitusServer
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from doctor_evidence import ROOT, evaluate_changes
-from local_citus import DATABASE
+from local_citus import APPLICATION, DATABASE
 from local_host import run_module
+from local_postgres import LocalPostgres
 from waiting import wait_for
 
 EXPORTER_QUERIES = yaml.safe_load((ROOT / "roles/monitoring/files/etc/cistern/postgres-exporter-citus.yml").read_text())
@@ -92,3 +95,20 @@ def test_fix_drops_a_logical_slot_without_naming_its_database(empty_cluster):
     assert words[words.index("-d") + 1] == "postgres"
     node.sql(words[words.index("-c") + 1], database="postgres")
     assert node.value(activity.QUERY)["slots"] == []
+
+
+def test_unqualified_create_of_the_superuser_fails_on_every_node(empty_cluster):
+    create = "CREATE FUNCTION {}slug() RETURNS int LANGUAGE sql AS 'SELECT 1'"
+    for node in empty_cluster.nodes:
+        # CitusNode.sql() would replace the stored search_path.
+        with pytest.raises(psycopg2.errors.InvalidSchemaName):
+            LocalPostgres.sql(node, create.format(""), database=DATABASE, options="-c citus.enable_ddl_propagation=off")
+    node = empty_cluster.coordinator
+    with pytest.raises(psycopg2.errors.ReservedName):
+        node.sql(f"CREATE SCHEMA {STORED_SETTINGS['search_path']}", user=APPLICATION)
+    assert node.value(probe.CATALOG_OBJECTS_QUERY) is None
+    node.sql(create.format("pg_catalog."))
+    [found] = node.value(probe.CATALOG_OBJECTS_QUERY)
+    assert found == {"kind": "function", "name": "pg_catalog.slug()"}
+    node.sql(CatalogObject(**found).statement)
+    assert [each.value(probe.CATALOG_OBJECTS_QUERY) for each in empty_cluster.nodes] == [None] * 3

@@ -94,3 +94,21 @@ def test_doctor_closes_the_connections_to_a_former_primary_that_is_still_registe
     assert (finding.code, finding.subject) == ("CITUS_NODE_ADDRESS_CHANGED", "db2")
     assert "ss --tcp --kill dst '[192.0.2.17]' dport = :5432" in finding.remedy
     assert "db3" in str(finding.evidence) and "citus_address" not in str(finding.evidence)
+
+
+@pytest.mark.parametrize("can_close", [True, False])
+def test_lock_queue_behind_a_former_primary_is_not_left_to_pg_terminate_backend(can_close):
+    nodes = [
+        {"address": "192.0.2.16", "port": 5432, "group": 0, "id": 1, "synced": True},
+        {"address": "192.0.2.17", "port": 5432, "group": 1, "id": 2, "synced": True},
+    ]
+    sessions = [{"pid": 7, "seconds": 60}, {"pid": 8, "seconds": 30, "blockers": [7], "lock_seconds": 30}]
+    state = {
+        "metadata": {"nodes": nodes},
+        "activity": {"transactions": sessions},
+        "member": {"can_close_connections": can_close},
+    }
+    findings, _evidence = evaluate_changes({"have": {"db2": {"citus": state}}}, make_healthy_citus_groups)
+    [queue] = [each for each in findings if each.code == "CITUS_LOCK_QUEUE"]
+    assert "db3" in str(queue.evidence)
+    assert "ss --tcp --kill dst '[192.0.2.17]'" in queue.remedy if can_close else queue.remedy == ""

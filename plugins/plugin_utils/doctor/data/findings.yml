@@ -484,6 +484,7 @@ __doctor_findings:
   CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
   CITUS_ROLE_PRIVILEGED: {severity: warning, topic: Database, means: a role has an attribute or a membership that the inventory does not declare}
   CITUS_USER_UNDECLARED: {severity: warning, topic: Database, means: a user was deleted from citus_users but still exists}
+  CITUS_OBJECTS_IN_CATALOG: {severity: warning, topic: Database, means: "an administrator's objects are in pg_catalog, which dumps omit"}
   CITUS_BACKUP_INCOMPLETE:
     severity: warning
     topic: Database
@@ -560,6 +561,7 @@ __doctor_findings:
     topic: Database
     means: a group has no primary
     caused_by_peer: [disk, citus_down, CITUS_ETCD_UNAVAILABLE]
+  CITUS_DISCONNECT_UNAVAILABLE: {severity: warning, topic: Database, means: a node cannot close its connections to a hung former primary}
   CITUS_MULTIPLE_PRIMARIES: {severity: critical, topic: Database, means: a group has more than one primary}
   CITUS_STANDBY_NOT_STREAMING:
     severity: warning

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 
+from ....module_utils.citus.patroni import disconnect
 from ....module_utils.citus.patroni.health import Group, evaluate_group_health
 from ....module_utils.doctor.citus import CitusState, GroupMember
 from ....module_utils.etcd.spec import UNIT
 from ....module_utils.host import logs
+from ...citus.spec import Member
 from ..diagnosis import Cause, Diagnosis, DoctorFinding, Explanations, Problem, join_names, quote_shell_argument
 
 ETCD_LOG = f"journalctl --unit {UNIT} --lines 30"
@@ -122,6 +124,11 @@ def _check_patroni(case: Diagnosis, host: str, state: CitusState, member: GroupM
     if member.etcd_error:
         text = f"Patroni on {host} cannot read from etcd, so it cannot take part in a failover."
         yield case.make_finding("CITUS_ETCD_UNAVAILABLE", host, text, {"error": member.etcd_error}, log)
+    if not member.can_close_connections:
+        warning = disconnect.describe_unavailable(host)
+        yield case.make_finding(
+            "CITUS_DISCONNECT_UNAVAILABLE", host, f"{warning.problem}.", {"recovery": warning.remedy}, ""
+        )
 
 
 def _check_primary(case: Diagnosis, number: int, hosts: Sequence[str], host: str) -> Iterator[DoctorFinding]:
@@ -151,21 +158,42 @@ def _explain_no_failover(case: Diagnosis, problem: Problem) -> Cause:
     return Cause({}, format_patronictl(case, problem.host, words))
 
 
-def _explain_stale_address(case: Diagnosis, problem: Problem) -> Cause | None:
-    """After a failover, citus_update_node() waits for the sessions that are connected to a hung former primary."""
-    coordinator, nodes = find_coordinator_host(case), case.cluster.nodes if case.cluster else []
-    state = case.get_evidence(coordinator).citus
+def list_former_primaries(case: Diagnosis, host: str) -> list[Member]:
+    """Return the nodes that a standby has replaced, but that are still in the pg_dist_node of `host`."""
+    state = case.get_evidence(host).citus
     registered = {each.endpoint for each in state.metadata.nodes} if state and state.metadata else set()
-    members = next((hosts for hosts in _list_groups(case).values() if problem.host in hosts), [])
-    former = next((node for node in nodes if node.host in members and node.endpoint in registered), None)
-    if not former:
-        return None
+    replaced = {
+        member
+        for hosts in _list_groups(case).values()
+        if (primaries := _find_primaries(case, hosts)) and host not in hosts
+        for member in hosts
+        if member not in primaries
+    }
+    nodes = case.cluster.nodes if case.cluster else []
+    return [node for node in nodes if node.host in replaced and node.endpoint in registered]
+
+
+def suggest_disconnection(case: Diagnosis, host: str, former: Sequence[Member]) -> Cause:
+    """A session that waits for a hung node ignores pg_terminate_backend(), and blocks citus_update_node()."""
+    names = join_names([node.host for node in former])
     recovery = (
-        f"{problem.host} has replaced {former.host}, and Patroni has not updated pg_dist_node yet. If that lasts, "
-        f"sessions on {coordinator} are waiting for {former.host}. Close their connections, or power {former.host} off."
+        f"Patroni has replaced {names}, but has not updated pg_dist_node yet. If that lasts, sessions on {host} are "
+        f"waiting for {names} and cannot be terminated."
     )
-    kill = f"ss --tcp --kill dst {quote_shell_argument(f'[{former.address}]')} dport = :{former.port}"
-    return Cause({"recovery": recovery}, f"for i in $(seq 20); do {kill}; sleep 0.2; done", coordinator)
+    if not (_get_member(case, host) or GroupMember()).can_close_connections:
+        return Cause({"recovery": f"{recovery} Power {names} off, because {host} cannot close connections."}, "", host)
+    kills = "; ".join(
+        f"ss --tcp --kill dst {quote_shell_argument(f'[{node.address}]')} dport = :{node.port}" for node in former
+    )
+    evidence = {"recovery": f"{recovery} Close their connections, or power {names} off."}
+    return Cause(evidence, f"for i in $(seq 20); do {kills}; sleep 0.2; done", host)
+
+
+def _explain_stale_address(case: Diagnosis, problem: Problem) -> Cause | None:
+    coordinator = find_coordinator_host(case)
+    members = next((hosts for hosts in _list_groups(case).values() if problem.host in hosts), [])
+    former = [node for node in list_former_primaries(case, coordinator) if node.host in members]
+    return suggest_disconnection(case, coordinator, former) if former else None
 
 
 def _explain_etcd_problem(case: Diagnosis, _problem: Problem) -> Cause:

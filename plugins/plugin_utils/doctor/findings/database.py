@@ -24,6 +24,7 @@ from ..diagnosis import (
     format_port_test_command,
     quote_shell_argument,
 )
+from ..psql import format_psql
 from . import citus_ha, sessions
 
 DAY = 86400
@@ -46,6 +47,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
         if host not in standbys:
             yield from _check_pooler(case, node, state)
             yield from _check_users(case, node, state)
+            yield from _check_catalog(case, node, state)
     yield from _check_backups(case)
     for _part, server, found in case.iter_servers():
         yield from _check_certificates(case, server.name, "redis", found)
@@ -119,6 +121,14 @@ def _check_users(case: Diagnosis, node: Node, state: CitusState) -> Iterator[Doc
         yield case.make_finding(
             "CITUS_USER_UNDECLARED", node.host, text, evidence, case.format_playbook_command("citus")
         )
+
+
+def _check_catalog(case: Diagnosis, node: Node, state: CitusState) -> Iterator[DoctorFinding]:
+    if found := state.catalog_objects:
+        text = "Some objects were created in the schema pg_catalog, which pg_dump and a major upgrade omit."
+        evidence = {"objects": [escape_unprintable(f"{each.kind} {each.name}") for each in found]}
+        fix = format_psql(node, *(each.statement for each in found), database=node.database)
+        yield case.make_finding("CITUS_OBJECTS_IN_CATALOG", node.host, text, evidence, fix)
 
 
 def _check_backups(case: Diagnosis) -> Iterator[DoctorFinding]:

@@ -14,6 +14,7 @@ from ....module_utils.host.quoting import escape_unprintable, quote_identifier, 
 from ...citus.spec import Node
 from ..diagnosis import Details, Diagnosis, DoctorFinding
 from ..psql import format_psql, format_termination
+from . import citus_ha
 
 # Citus's global process ID is the node ID times this number, plus the process ID (backend_data.c).
 GPID_FACTOR = 10**10
@@ -113,6 +114,9 @@ def _check_transactions(case: Diagnosis) -> Iterator[DoctorFinding]:
         # The condition on the age spares a later transaction of a pooled connection.
         condition = f"pid = {pid} AND xact_start < now() - interval '{int(session.seconds)} s'"
         fix = format_psql(nodes[host], format_termination(condition))
+        if former := citus_ha.list_former_primaries(case, host):
+            cause = citus_ha.suggest_disconnection(case, host, former)
+            evidence, fix = {**evidence, **cause.evidence}, cause.fix and f"{fix}; {cause.fix}"
         if queue and (is_abandoned or max(queue.values()) >= BRIEF_WAIT_SECONDS):
             text = f"Process {pid} holds locks that block {format_count(len(queue), 'session')}."
             evidence = {**evidence, "longest wait": format_duration(max(queue.values()))}

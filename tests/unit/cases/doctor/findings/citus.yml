@@ -9,6 +9,20 @@ citus-user-undeclared:
     have:
       db1: {citus: {users: []}}
 
+citus-objects-in-catalog:
+  fires:
+    have:
+      db1: {citus: {catalog_objects: [{kind: function, name: pg_catalog.slug(text)}]}}
+    findings: [db1 CITUS_OBJECTS_IN_CATALOG]
+    finding:
+      evidence: [pg_catalog.slug(text)]
+      fix: >-
+        runuser --pty -u postgres -- env PGOPTIONS=--search_path=pg_catalog psql -X -P pager=off -p 5432 -d chat
+        -c "ALTER FUNCTION pg_catalog.slug(text) SET SCHEMA public"
+  quiet:
+    have:
+      db1: {citus: {catalog_objects: []}}
+
 citus-role-privileged:
   fires:
     have:

@@ -12,6 +12,18 @@ citus-coordinator-data-lost:
     have:
       db3: {citus: {metadata: {group: 0, nodes: [], placements: gone, sole_copies: gone, shard_tables: ''}}}
 
+citus-disconnect-unavailable:
+  fires:
+    have:
+      db2: {citus: {member: {can_close_connections: false}}}
+    findings: [db2 CITUS_DISCONNECT_UNAVAILABLE]
+    finding:
+      evidence: [CAP_NET_ADMIN]
+      fix: ''
+  quiet:
+    have:
+      db2: {citus: {member: {can_close_connections: true}}}
+
 citus-etcd-unavailable:
   fires:
     have:
