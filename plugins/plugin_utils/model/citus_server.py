@@ -9,7 +9,7 @@ from functools import cached_property
 
 from ...module_utils.citus import access
 from ...module_utils.citus.access import DATA_ROLES
-from ...module_utils.citus.patroni.spec import PROXY_COMMENT, PatroniSettings, PatroniSpec
+from ...module_utils.citus.patroni.spec import PROXY_COMMENT, PatroniSettings, PatroniSpec, Restart
 from ...module_utils.citus.server.settings import build_access_query, compute_patroni_parameters
 from ...module_utils.citus.server.spec import Database, ServerSpec
 from ...module_utils.host.certificate import Certificate
@@ -180,7 +180,15 @@ class ServerModel(ClusterModel):
             members=[node.host for node in self.members if node.is_present],
             is_primary=self.is_primary,
             is_moving_shards=any(member.is_moving_shards for member in observed if member),
+            restart=self._select_restart(),
         )
+
+    def _select_restart(self) -> Restart:
+        operation = self.variables.get("__cistern_operation") or ""
+        if operation == "citus_upgrade" or (operation == "citus_restart" and self.host in self.list_restart_targets()):
+            return "always"
+        # A rotation also applies the configuration.
+        return "if_needed" if self.node.may_restart and operation in ("", "citus_rotate") else "never"
 
     def _list_patroni_files(self, patroni: Patroni) -> list[FileTemplate]:
         node = self.node

@@ -60,6 +60,21 @@ def test_patroni_configuration_uses_mtls_and_synchronous_replication():
     assert {*STANDBY_LIMITS} <= {*parameters}
 
 
+@pytest.mark.parametrize(
+    ("play", "restart"),
+    [
+        ({}, "if_needed"),
+        ({"citus_restart_policy": "report"}, "never"),
+        ({"__cistern_operation": "citus_rotate"}, "if_needed"),
+        ({"__cistern_operation": "citus_switchover"}, "never"),
+        ({"__cistern_operation": "citus_restart", "cistern_target": "chat"}, "always"),
+        ({"__cistern_operation": "citus_restart", "cistern_target": "c1"}, "never"),
+    ],
+)
+def test_inspection_is_told_whether_the_run_restarts_the_node(play, restart):
+    assert citus_specs.derive("server", resolve("w2", **play))["patroni"]["restart"] == restart
+
+
 def test_patroni_settings_are_passed_on_over_the_defaults():
     given = {"ttl": "40", "later": "a\nname: {b}", "postgresql": {"use_slots": False}}
     config = yaml.safe_load(render("w1", ".yml", citus_patroni_config=given))

@@ -15,10 +15,12 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe 
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.patroni import Patroni, StateTimeout
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
     PROXY_COMMENT,
+    check_pause,
     is_open_to_proxies,
     list_warnings,
     plan_server_changes,
 )
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.settings import build_access_query
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import (
     STANDBY_LIMITS,
     would_restart_lower_limits,
@@ -149,6 +151,31 @@ def test_refuses_patroni_steps_that_could_lose_data(step, change, code):
     assert refuse_unconfirmed_risks([step], *make_state()) == []
     with raises(LosesData, code):
         refuse_unconfirmed_risks([step], *make_state({"patroni": change}))
+
+
+@pytest.mark.parametrize(
+    ("restart", "want", "have", "is_refused"),
+    [
+        ("if_needed", set_max_connections(200), {}, True),
+        ("if_needed", set_max_connections(200), {"patroni": {"settings": {"pause": False}}}, False),
+        ("if_needed", {}, {}, False),
+        ("never", set_max_connections(200), {}, False),
+        ("always", {}, {}, True),
+        ("always", {}, STANDBY, False),
+    ],
+)
+def test_run_that_would_restart_a_paused_group_is_refused(restart, want, have, is_refused):
+    paused = deep_merge({"patroni": {"settings": {"pause": True}}}, have)
+    error = check_pause(*make_state(deep_merge(want, {"patroni": {"restart": restart}}), paused))
+    assert extract_codes([error] if error else []) == ["CITUS_PATRONI_PAUSED"] * is_refused
+
+
+@pytest.mark.parametrize(
+    ("values", "expected"), [([], 10_000), (["5s", "1.5 min"], 90_000), ([4000], 4000), (["5s", None], 30_000)]
+)
+def test_superuser_gets_the_connection_timeout_of_the_inventory(values, expected):
+    spec, _state = make_state({"layers": [{"citus.node_connection_timeout": value} for value in values]})
+    assert f"('citus.node_connection_timeout', '{expected}')" in build_access_query(spec)
 
 
 @pytest.mark.parametrize(

@@ -73,11 +73,7 @@ def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: Op
         problem = f"Patroni is not running on {spec.node.host}"
         raise Refused(Finding("CITUS_PATRONI_NOT_RUNNING", problem, "Run cistern.core.citus"))
     if state.group.is_paused:
-        remedy = (
-            f"First run as root on {spec.node.host}: "
-            f"runuser --pty -u postgres -- patronictl -c {patroni.config} resume --group {patroni.group}"
-        )
-        raise Refused(Finding("CITUS_PATRONI_PAUSED", "Patroni is paused for this node group", remedy))
+        raise Refused(patroni.describe_pause(spec.node.host))
     return state.group
 
 

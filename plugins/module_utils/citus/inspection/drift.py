@@ -20,12 +20,13 @@ from ..nodes.apply import plan_safe_changes
 from ..nodes.observe import observe_nodes, use_current_primaries
 from ..nodes.plan import collect_node_warnings
 from ..nodes.spec import NodesSpec
+from ..patroni import disconnect
 from ..patroni.api import ApiError
 from ..server.apply import FAILURES, describe_failure
 from ..server.identity import list_installed_clusters, read_pgbouncer_port
 from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
-from ..server.plan import check_etcd_hosts, is_open_to_proxies, list_warnings, plan_server_changes
+from ..server.plan import check_etcd_hosts, check_pause, is_open_to_proxies, list_warnings, plan_server_changes
 from ..server.spec import ServerSpec
 from ..server.state import ServerState
 from ..tables.observe import observe_tables
@@ -114,10 +115,14 @@ def describe_node(server: Server) -> NodeDrift:
         return replace(report, refused=list(refusal.args))
     if (moved := check_etcd_hosts(spec, state)) and _is_etcd_available(server):
         return replace(report, refused=[moved])
+    if paused := check_pause(spec, state):
+        return replace(report, refused=[paused])
     awaits_patroni = member is not None and not member.is_managed
     # An upgrade masks the old units on purpose.
     is_upgrading = report.upgrade and report.upgrade.progress != "active"
     notes = [] if is_upgrading else format_all(list_warnings(spec, state))
+    if member and member.is_managed and not disconnect.can_close_connections():
+        notes.append(str(disconnect.describe_unavailable(spec.host)))
     return replace(report, differs=bool(steps) or awaits_patroni, notes=notes, differences=describe_steps(steps))
 
 

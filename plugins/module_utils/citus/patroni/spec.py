@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import Literal
 
 from ...host import records
+from ...host.findings import Finding
 
 # A line of a coordinator's Patroni configuration. It lets a later run notice that the proxies have left the inventory.
 PROXY_COMMENT = "# The application hosts' proxies (citus_proxy_port) query this API."
+
+Restart = Literal["never", "if_needed", "always"]
 
 
 @dataclass(frozen=True)
@@ -57,6 +61,13 @@ class PatroniSpec:
     # Whether this node holds or creates the group's data. Irrelevant once Patroni manages the node.
     is_primary: bool
     is_moving_shards: bool
+    # Whether this run restarts the node.
+    restart: Restart = "never"
+
+    def describe_pause(self, host: str, consequence: str = "") -> Finding:
+        command = f"runuser --pty -u postgres -- patronictl -c {self.config} resume --group {self.group}"
+        problem = f"Patroni is paused for node group {self.group}{consequence}"
+        return Finding("CITUS_PATRONI_PAUSED", problem, f"First run as root on {host}: {command}")
 
 
 def format_unit_name(version: str, cluster: str) -> str:

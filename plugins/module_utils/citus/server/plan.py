@@ -205,6 +205,18 @@ def check_etcd_hosts(spec: ServerSpec, state: ServerState) -> Finding | None:
     )
 
 
+def check_pause(spec: DesiredServer, state: ServerState) -> Finding | None:
+    """Return an error if the run would restart a paused group, whose primary Patroni does not switch over."""
+    patroni, running = spec.patroni, state.running
+    if not (patroni and running and state.patroni.is_running and state.patroni.settings.get("pause")):
+        return None
+    reasons = [] if patroni.restart == "never" else find_restart_reasons(spec, state)
+    if patroni.restart == "always" and not running.is_standby:
+        reasons = ["requested"]
+    consequence = f", but {spec.host} must restart ({', '.join(reasons)})"
+    return patroni.describe_pause(spec.host, consequence) if reasons else None
+
+
 def _plan_patroni_steps(cluster: str, spec: PatroniSpec, state: PatroniState) -> list[ServerStep]:
     if not state.is_running:
         return [StartPatroni(cluster)]

@@ -7,6 +7,7 @@ from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 
 from .. import access
+from ..session import STORED_SETTINGS
 from ..spec import list_preloaded_libraries
 from .spec import Database, ServerSpec
 
@@ -22,6 +23,7 @@ RESERVED = 10
 # Concurrent shard moves: citus.max_background_task_executors.
 MOVES = 4
 GB = 1024
+MILLISECONDS = {"us": 0.001, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000, "d": 86_400_000}
 # Patroni overrides these settings with the values that it stores in etcd, which apply to a primary and its standbys.
 PATRONI_PARAMETERS = (
     *("max_connections", "max_prepared_transactions", "max_locks_per_transaction", "max_worker_processes"),
@@ -40,8 +42,8 @@ FAILOVER_SETTINGS = {
     # A failover leaves prepared transactions, which keep their row locks until Citus completes them (default: 60 s).
     "citus.recover_2pc_interval": "2s",
     # The process that completes them also connects to the failed primary (default: 30 s). So do queries, and
-    # citus_update_node() waits for them.
-    "citus.node_connection_timeout": "2s",
+    # citus_update_node() waits for them. A busy node can need several seconds to accept a connection.
+    "citus.node_connection_timeout": "10s",
     # A session keeps the locks of a lost client until it closes that connection (default: after two hours).
     "tcp_keepalives_idle": "10",
     "tcp_keepalives_interval": "5",
@@ -86,8 +88,17 @@ def compute_mandatory_settings(spec: ServerSpec, machine: Machine) -> dict[str, 
 
 def build_access_query(spec: ServerSpec) -> str:
     """Return the query for the node's access.Correction rows."""
-    timeout = str(FAILOVER_SETTINGS["citus.node_connection_timeout"]) if spec.patroni else "30s"
-    return access.build_query(spec.database.memberships, int(timeout.removesuffix("s")) * 1000)
+    return access.build_query(spec.database.memberships, compute_connection_timeout_ms(spec))
+
+
+def compute_connection_timeout_ms(spec: ServerSpec) -> int:
+    """Return the server's citus.node_connection_timeout, which the superuser's stored settings repeat."""
+    name = "citus.node_connection_timeout"
+    layers = [FAILOVER_SETTINGS if spec.patroni else {}, *spec.layers]
+    value = next((layer[name] for layer in reversed(layers) if name in layer), None)
+    # PostgreSQL rejects an invalid value when the settings are validated.
+    found = re.fullmatch(r"\s*(\d+(?:\.\d*)?)\s*(us|ms|s|min|h|d)?\s*", str(value))
+    return round(float(found[1]) * MILLISECONDS[found[2] or "ms"]) if found else int(STORED_SETTINGS[name])
 
 
 def supports_output_plugin_libraries(version: tuple[int, int]) -> bool:
