@@ -4,6 +4,7 @@
 from ..module_utils.citus import client
 from ..module_utils.citus.rebalance.apply import run_rebalance
 from ..module_utils.citus.rebalance.spec import RebalanceSpec
+from ..module_utils.citus.shard_moves import connect_to_coordinator
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.module import AnsibleModule, run_main
 
@@ -68,7 +69,7 @@ OPTIONS = RebalanceSpec
 def main() -> None:
     module = AnsibleModule(OPTIONS, supports_check_mode=True)
     try:
-        with client.connect_with_advisory_lock(module.options, module.check_mode) as session:
+        with connect_to_coordinator(module.options, module.options.hosts, module.check_mode) as session:
             module.exit_json(run_rebalance(session, module.options, module.check_mode, module.begin_changes))
     except client.Incomplete as error:
         module.fail_json(error, error.result)

@@ -16,6 +16,9 @@ class FakeSession(client.Session):
     def __exit__(self, *_error):
         self.is_closed = True
 
+    def is_lost(self):
+        return False
+
     def execute(self, statement, parameters=None):
         self.statements.append(statement)
         return self.answer(statement, parameters)

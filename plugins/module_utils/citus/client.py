@@ -98,6 +98,10 @@ class Session:
     def __exit__(self, *_error: object) -> None:
         self._connection.close()
 
+    def is_lost(self) -> bool:
+        """Whether a statement has failed because the connection has ended."""
+        return bool(self._connection.closed)
+
     def execute(self, statement: str, parameters: Sequence[object] | None = None) -> int:
         """Execute a statement and return the number of rows that it affected."""
         with self._connection.cursor() as cursor:

@@ -5,6 +5,7 @@ Moves run in background workers. They continue if a run is interrupted, and the 
 
 from __future__ import annotations
 
+import contextlib
 import re
 import time
 from collections.abc import Iterator, Mapping
@@ -18,7 +19,7 @@ from ..host.quoting import escape_unprintable
 from ..host.safety import HARMLESS, Risk, Step
 from . import client, cluster
 from .client import Session
-from .spec import MoveOptions, TransferMode, split_endpoint, strip_public_schema
+from .spec import Connection, MoveOptions, TransferMode, split_endpoint, strip_public_schema
 from .state import ClusterState, MoveProgress
 
 # Give up after this many failures. Citus itself retries after 5 s, 20 s and then every 60 s for half an hour.
@@ -36,6 +37,27 @@ class Coordinator:
         self.deadline = time.monotonic() + options.timeout
         # Set if a wait has ended while shards are still moving.
         self.progress: MoveProgress | None = None
+
+
+@contextlib.contextmanager
+def connect_to_coordinator(where: Connection, hosts: Mapping[str, str], check_mode: bool) -> Iterator[Session]:
+    """Like client.connect_with_advisory_lock(), but report a lost connection instead of the errors that follow it.
+
+    `hosts` is {endpoint: inventory name}, with the coordinator first.
+    """
+    with client.connect_with_advisory_lock(where, check_mode) as session:
+        try:
+            yield session
+        except (client.Error, Failed) as error:
+            if not session.is_lost():
+                raise
+            host = next(iter(hosts.values()), "localhost")
+            problem = f"PostgreSQL on the coordinator {host} stopped or closed the connection"
+            remedy = (
+                "Completed shard moves remain, and no others were cancelled. Run cistern.core.doctor, and rerun when "
+                "the coordinator is back or a standby has replaced it"
+            )
+            raise Failed(Finding("CITUS_COORDINATOR_LOST", problem, remedy)) from error
 
 
 @dataclass(frozen=True)
@@ -92,7 +114,8 @@ def find_code_risks(state: ClusterState, database: str) -> list[Risk]:
     found = escape_unprintable("; ".join(state.untrusted_code))
     loss = f"Citus would run functions that the application has chosen as the superuser: {found}."
     alternative = "Review these functions and the ones that they call, or drop the definitions that use them."
-    return [Risk("CITUS_UNTRUSTED_CODE", loss, alternative, database)]
+    # The database's own name would also confirm the loss of its data.
+    return [Risk("CITUS_UNTRUSTED_CODE", loss, alternative, f"{database}-functions")]
 
 
 def replicate_reference_tables(session: Session) -> None:

@@ -114,7 +114,9 @@ def test_constraints_never_run_as_the_superuser_without_a_confirmation(empty_clu
     with pytest.raises(ModuleFailed, match="CITUS_UNTRUSTED_CODE"):
         cluster.run("citus_rebalance")
     assert list_fired(cluster) == []
-    cluster.run("citus_rebalance", confirm=[DATABASE])
+    with pytest.raises(ModuleFailed, match=f"cistern_confirm={DATABASE}-functions"):
+        cluster.run("citus_rebalance", confirm=[DATABASE])
+    cluster.run("citus_rebalance", confirm=[f"{DATABASE}-functions"])
     assert len(cluster.shard_counts()) == 3
     assert list_fired(cluster), "the refusal is no longer necessary"
 
@@ -184,7 +186,7 @@ def test_adding_a_node_is_refused_if_a_table_calls_untrusted_code(template, defi
         if is_refused:
             with pytest.raises(ModuleFailed, match="CITUS_UNTRUSTED_CODE"):
                 cluster.run("citus_node", check=True)
-        assert cluster.run("citus_node", check=True, confirm=[DATABASE] if is_refused else [])["changed"]
+        assert cluster.run("citus_node", check=True, confirm=[f"{DATABASE}-functions"] if is_refused else [])["changed"]
 
 
 @pytest.mark.parametrize(("user", "is_refused"), [(APPLICATION, True), ("reader", False)])

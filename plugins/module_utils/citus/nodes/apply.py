@@ -24,7 +24,7 @@ from .steps import DisallowShards, Drain, NodesStep, Rebalance
 def converge(spec: NodesSpec, check_mode: bool, begin_changes: Callable[[], None]) -> NodesResult:
     """Change the nodes, or return `progress` while shards move. Raises one of client.FAILURES."""
     try:
-        with client.connect_with_advisory_lock(spec, check_mode) as session:
+        with shard_moves.connect_to_coordinator(spec, spec.hosts, check_mode) as session:
             spec = use_current_primaries(session, spec)
             result = reconcile_nodes(session, spec, check_mode, begin_changes)
             if not check_mode and not result.progress and (spec.verify or result.steps):

@@ -41,6 +41,8 @@
     timeout: "{{ citus_shard_move_timeout }}"
     confirm: "{{ cistern_confirm | default([]) }}"
   when: __citus_node.is_coordinator
+  # The other nodes would report the health that they saw before the failure.
+  any_errors_fatal: true
   tags: [citus, citus_rebalance]
 
 - name: Check the health of the cluster
