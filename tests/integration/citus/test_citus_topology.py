@@ -2,7 +2,6 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
-import psycopg2
 import pytest
 from local_citus import TIMEOUT_SECONDS, LocalCitus
 from local_host import ModuleFailed
@@ -100,16 +99,33 @@ def test_shard_rebalance_can_be_stopped_then_previewed_then_completed(cluster):
     assert not cluster.run("citus_rebalance")["changed"]
 
 
-@pytest.mark.real_citus
-def test_cluster_without_workers_is_reported_with_a_statement_that_lets_it_distribute_tables(template):
+@pytest.mark.parametrize(("module", "options"), [("citus_rebalance", {}), ("citus_node", {"rebalance": True})])
+def test_crash_of_the_coordinator_during_shard_moves_is_reported_as_such(cluster, module, options):
+    cluster.start_worker()
+    cluster.run("citus_node")
+    polling = (
+        "SELECT pid FROM pg_stat_activity WHERE application_name = 'cistern' AND query ~ 'background_task|progress'"
+    )
+    with ThreadPoolExecutor() as pool, cluster.locked("pg_dist_placement"):
+        run = pool.submit(cluster.run, module, **options)
+        wait_for(lambda: run.done() or cluster.sql(polling), TIMEOUT_SECONDS)
+        cluster.coordinator.stop(immediate=True)
+    with raises(ModuleFailed, "CITUS_COORDINATOR_LOST", cluster.coordinator.name):
+        run.result()
+
+
+@pytest.mark.parametrize("is_automatic", [False, True])
+def test_single_node_distributes_tables_and_hands_its_shards_to_the_first_worker(template, is_automatic):
     with LocalCitus(template) as cluster:
-        [note] = cluster.run("citus_node")["notes"]
-        assert note == Message("CITUS_NO_SHARD_NODE", cluster.coordinator.name)
-        cluster.sql("CREATE TABLE alone (id bigint PRIMARY KEY)")
-        distribute = "SELECT create_distributed_table('alone', 'id', shard_count := 4)"
-        with pytest.raises(psycopg2.errors.InvalidParameterValue):
-            cluster.sql(distribute)
-        cluster.sql(note[note.index("SELECT") :].rstrip("."))
-        cluster.sql(distribute)
-        result = cluster.run("citus_node")
-        assert not result["changed"] and result["notes"] == []
+        assert cluster.run("citus_node")["notes"] == []
+        cluster.create_tables()
+        cluster.run("citus_table")
+        assert set(cluster.shard_counts()) == {cluster.coordinator} and not cluster.run("citus_node")["changed"]
+        worker = cluster.start_worker()
+        with cluster.uninterrupted_writes():
+            added = cluster.run("citus_node", rebalance=is_automatic)
+            if not is_automatic:
+                assert added["notes"] == [Message("CITUS_NODE_HAS_NO_SHARDS", worker.name)]
+                cluster.run("citus_rebalance")
+        assert set(cluster.shard_counts()) == {worker}
+        assert not cluster.run("citus_node", rebalance=is_automatic)["changed"]

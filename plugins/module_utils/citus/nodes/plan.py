@@ -7,7 +7,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
 from ...host.formatting import format_pg_size
-from ...host.quoting import quote_literal
 from ..shard_moves import WaitForMoves, find_blockers
 from ..state import COORDINATOR, ClusterState, LocalNode, NodeState
 from .spec import NodesSpec
@@ -48,10 +47,13 @@ def plan_node_changes(spec: NodesSpec, state: ClusterState, check_mode: bool = F
         steps.append(WaitForMetadata())
     if registered != coordinator:
         steps.append(SetCoordinatorAddress(coordinator, registered))
-    steps += _plan_present_workers(spec, known, drained)
+    had_shards, has_shards = _accepts_shards(state), _will_coordinator_accept_shards(spec, state)
+    steps += _plan_present_workers(spec, known, drained, had_shards and not has_shards)
     steps += [DisallowShards(hosts[each], each) for each in drained if known[each].should_have_shards]
     steps += _plan_shard_moves(spec, state, steps, drained)
     steps += [RemoveNode(hosts[each], each) for each in absent if each in known and each not in dead]
+    if has_shards and not had_shards:
+        steps.append(AllowShards(spec.coordinator.host, coordinator))
     if steps and state.job and not isinstance(steps[0], WaitForMoves):
         steps.insert(0, WaitForMoves())
     if steps and (problems := _find_problems_blocking_plan(spec, state, steps, drained, check_mode)):
@@ -59,11 +61,26 @@ def plan_node_changes(spec: NodesSpec, state: ClusterState, check_mode: bool = F
     return steps
 
 
-def _plan_present_workers(spec: NodesSpec, known: Mapping[str, NodeState], drained: list[str]) -> Iterator[NodesStep]:
+def _accepts_shards(state: ClusterState) -> bool:
+    """Whether the coordinator accepts shards. citus_set_coordinator_host() registers one that does not."""
+    return any(node.should_have_shards for node in state.nodes.values() if node.group == 0)
+
+
+def _will_coordinator_accept_shards(spec: NodesSpec, state: ClusterState) -> bool:
+    """A coordinator accepts shards until it gets its first worker. While it has workers, the operator decides."""
+    workers = {endpoint for endpoint, node in state.nodes.items() if node.group != 0}
+    if not spec.present and workers <= {node.endpoint for node in spec.absent}:
+        return True
+    return _accepts_shards(state) and bool(workers)
+
+
+def _plan_present_workers(
+    spec: NodesSpec, known: Mapping[str, NodeState], drained: list[str], relieves_coordinator: bool
+) -> Iterator[NodesStep]:
     for node in spec.present:
         found = known.get(node.endpoint)
         if not found:
-            yield AddNode(node.host, node.endpoint, node.group)
+            yield AddNode(node.host, node.endpoint, node.group, relieves_coordinator and node == spec.present[0])
         elif not found.active:
             yield ActivateNode(node.host, node.endpoint)
         allows_shards = not found or found.should_have_shards
@@ -213,7 +230,7 @@ def _check_disk_space(spec: NodesSpec, state: ClusterState, drained: list[str]) 
 
 
 def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]:
-    """Return warnings about nodes that are not in the inventory, are unusable, or hold or accept no shards."""
+    """Return warnings about nodes that are not in the inventory, are unusable, or hold no shards."""
     hosts = spec.hosts
     found = [
         Finding(
@@ -234,16 +251,6 @@ def collect_node_warnings(spec: NodesSpec, state: ClusterState) -> list[Finding]
             f"no shards are on {', '.join(idle)} yet; run cistern.core.citus_rebalance to move existing shards there"
         )
         found.append(Finding("CITUS_NODE_HAS_NO_SHARDS", problem, severity=Severity.WARNING))
-    # citus_set_coordinator_host() registers the coordinator with shouldhaveshards = false.
-    if not any(node.should_have_shards for node in predict_nodes_after_plan(spec, state).values()):
-        own = spec.coordinator
-        remedy = (
-            f"Add a worker, or keep shards on {own.host} by running this in {spec.database} as a superuser: "
-            f"SELECT pg_catalog.citus_set_node_property({quote_literal(own.address)}, {own.port}, "
-            "'shouldhaveshards', true)"
-        )
-        problem = "no node accepts shards, so no table can be distributed"
-        found.append(Finding("CITUS_NO_SHARD_NODE", problem, remedy, severity=Severity.WARNING))
     return found
 
 
@@ -253,7 +260,7 @@ def predict_nodes_after_plan(spec: NodesSpec, state: ClusterState) -> dict[str, 
     nodes |= {node.endpoint: NodeState(None, should_have_shards=node.shards) for node in spec.present}
     for node in spec.absent:
         nodes.pop(node.endpoint, None)
-    has_shards = any(node.should_have_shards for node in state.nodes.values() if node.group == 0)
+    has_shards = _will_coordinator_accept_shards(spec, state)
     return nodes | {spec.coordinator.endpoint: NodeState(0, should_have_shards=has_shards)}
 
 

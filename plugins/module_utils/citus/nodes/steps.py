@@ -74,14 +74,20 @@ class WaitForMetadata(NodesStep):
 class AddNode(_CopiesTables, _NodeChange):
     code = "CITUS_NODE_ADD"
     group: int | None
+    # Whether this is the first worker of a coordinator that accepts shards.
+    relieves_coordinator: bool = False
 
     def describe(self) -> str:
-        return f"add {self.host} to the cluster"
+        relief = ", and stop placing new shards on the coordinator" if self.relieves_coordinator else ""
+        return f"add {self.host} to the cluster{relief}"
 
     def apply(self, target: Coordinator) -> None:
-        # With -1, Citus assigns the next group number.
-        arguments = [*split_endpoint(self.endpoint), self.group or -1]
-        target.session.execute("SELECT pg_catalog.citus_add_node(%s, %s, %s)", arguments)
+        # One transaction, so that some node accepts shards after a failure. With -1, Citus assigns the group number.
+        target.session.execute(
+            "SELECT citus_set_node_property(nodename, nodeport, 'shouldhaveshards', false) FROM pg_dist_node"
+            " WHERE groupid = 0 AND noderole = 'primary' AND %s; SELECT citus_add_node(%s, %s, %s)",
+            [self.relieves_coordinator, *split_endpoint(self.endpoint), self.group or -1],
+        )
         shard_moves.replicate_reference_tables(target.session)
 
 
@@ -100,7 +106,7 @@ class AllowShards(_NodeChange):
     code = "CITUS_NODE_ALLOW_SHARDS"
 
     def describe(self) -> str:
-        return f"allow shards on {self.host} again"
+        return f"allow shards on {self.host}"
 
     def apply(self, target: Coordinator) -> None:
         shard_moves.set_should_have_shards(target.session, self.endpoint, True)

@@ -144,8 +144,6 @@ refuses_drain_when_remaining_worker_disallows_shards:
   have: {nodes: {w3: {should_have_shards: false}}, shards: {w3: {count: 0, bytes: 0}}}
   refused:
     - [CITUS_NO_DRAIN_TARGET, w1, w2]
-  notes:
-    - [CITUS_NO_SHARD_NODE, c]
 
 refuses_drain_without_disk_space:
   # Each of the two remaining workers receives 40 MB and needs a margin for the copy.
@@ -176,16 +174,12 @@ refuses_to_drain_all_workers:
   want: {nodes: {w1: {state: absent}, w2: {state: absent}, w3: {state: absent}}}
   refused:
     - [CITUS_NO_DRAIN_TARGET, w1, 'w2, w3']
-  notes:
-    - [CITUS_NO_SHARD_NODE, c]
 
 refuses_to_drain_last_worker:
   want: {nodes: {w2: null, w3: null, w1: {state: absent}}}
   have: {nodes: {w2: null, w3: null}, shards: {w2: null, w3: null}, probes: {w2: null, w3: null}}
   refused:
     - [CITUS_NO_DRAIN_TARGET, w1]
-  notes:
-    - [CITUS_NO_SHARD_NODE, c]
 
 refuses_to_remove_unreachable_worker_with_shards:
   want: {nodes: {w2: {state: absent}}}

@@ -198,12 +198,20 @@ waits_for_metadata_sync_before_adding_worker:
     - CITUS_METADATA_WAIT
     - [CITUS_NODE_ADD, w3]
 
-reports_cluster_in_which_no_node_accepts_shards:
+single_node_accepts_shards:
   want: {nodes: {w1: null, w2: null, w3: null}}
   have:
     nodes: {w1: null, w2: null, w3: null}
     shards: {w1: null, w2: null, w3: null}
     probes: {w1: null, w2: null, w3: null}
-  steps: []
-  notes:
-    - [CITUS_NO_SHARD_NODE, c, pg_catalog.citus_set_node_property]
+  steps:
+    - [CITUS_NODE_ALLOW_SHARDS, c]
+
+first_worker_relieves_the_coordinator:
+  want: {nodes: {w3: null}}
+  have:
+    nodes: {c: {should_have_shards: true}, w1: null, w2: null, w3: null}
+    shards: {c: {count: 8}, w1: null, w2: null, w3: null}
+  steps:
+    - [CITUS_NODE_ADD, w1, coordinator]
+    - [CITUS_NODE_ADD, w2]
