@@ -149,11 +149,12 @@ def find_fired(log: str) -> list[str]:
 
 
 def install_on_hosts(primaries: Iterable[Node]) -> None:
-    """Install the application on the primaries of a scenario. The users of citus_users are exempt from its settings."""
+    """Install the application on the primaries of a scenario. The other logins are exempt from its settings."""
     for node in primaries:
         with node.connect() as connection:
             install(connection)
-        node.execute(_build_exemption(node.vars["citus_user"], (each["name"] for each in node.vars["citus_users"])))
+        users = ["cistern-data", *(each["name"] for each in node.vars["citus_users"])]
+        node.execute(_build_exemption(node.vars["citus_user"], users))
 
 
 def assert_none_fired(cluster: Iterable[Node]) -> None:
