@@ -10,8 +10,8 @@ changed:
 security:
   - >-
     Any login could change Citus's metadata and run commands on other nodes. The next run restricts Citus's administrative functions, and `CREATE` in
-    the schema `public`, to the database's owner, without a restart. If another role of yours distributes tables, grant it the owner's role. New roles
-    of your own need `GRANT TEMPORARY` for temporary tables.
+    the schema `public`, to the database's owner, without a restart. If another role of yours distributes tables, grant it the owner's role. That also applies
+    to the views `citus_tables` and `citus_stat_activity`. New roles of your own need a grant for temporary tables and large objects.
 added:
   - An application can share the machine of a Citus coordinator without high availability. Its `DATABASE_URL` then uses the Unix socket.
 fixed:

@@ -32,7 +32,8 @@ SHARED_FUNCTIONS = (
     "master_remove_partition_metadata",
     "master_unmark_object_distributed",
     "notify_constraint_dropped",
-    # These only read. The views citus_tables, citus_shards and citus_schemas call them.
+    # These only read, mostly for views such as citus_shards. column_to_column_name(), which citus_tables calls, is
+    # missing because it parses its argument as a node tree, and can crash the server.
     "citus_backend_gpid",
     "citus_get_active_worker_nodes",
     "citus_is_coordinator",
@@ -41,9 +42,9 @@ SHARED_FUNCTIONS = (
     "citus_table_size",
     "citus_total_relation_size",
     "citus_version",
-    "column_to_column_name",
     "get_shard_id_for_distribution_column",
     "shard_name",
+    "time_partition_range",
     "worker_partitioned_relation_size",
     "worker_partitioned_relation_total_size",
     "worker_partitioned_table_size",
@@ -59,14 +60,19 @@ WHERE extname = 'citus' AND provolatile <> 'i' AND proname <> ALL ('{{{shared}}}
     AND has_function_privilege('public', p.oid, 'EXECUTE')
 HAVING count(*) > 0"""
 # A temporary table takes precedence in the owner's SECURITY DEFINER functions and triggers, and its own triggers then
-# run as the owner. Other roles keep the privilege. PUBLIC has CREATE in a database that PostgreSQL 14 has created.
+# run as the owner. A large object belongs to its creator, so the owner could not dump it. The owner, the users of
+# citus_users and the operator's roles keep both privileges. PUBLIC has CREATE in a database from PostgreSQL 14.
 _DEFINITIONS = """
-SELECT 'revoke TEMPORARY from PUBLIC', format('REVOKE TEMPORARY ON DATABASE %I FROM PUBLIC', current_database()) || (
-    SELECT coalesce(string_agg(format('; GRANT TEMPORARY ON DATABASE %I TO %I', current_database(), rolname), ''), '')
-    FROM pg_roles r WHERE NOT rolsuper AND NOT starts_with(rolname, 'pg_') AND (rolname = ANY ('{{{groups}}}')
-        OR rolname <> ALL ('{{{managed}}}') AND NOT EXISTS (
+SELECT format('revoke %s from PUBLIC', privilege), format('REVOKE %s FROM PUBLIC', privilege) || (
+    SELECT string_agg(format('; GRANT %s TO %I', privilege, rolname), '')
+    FROM pg_roles r WHERE rolname = 'pg_database_owner' OR NOT rolsuper AND NOT starts_with(rolname, 'pg_') AND (
+        rolname = ANY ('{{{groups}}}') OR rolname <> ALL ('{{{managed}}}') AND NOT EXISTS (
             SELECT FROM pg_auth_members WHERE member = r.oid AND pg_get_userbyid(roleid) = ANY ('{{{groups}}}'))))
-WHERE has_database_privilege('public', current_database(), 'TEMPORARY')
+FROM (SELECT format('TEMPORARY ON DATABASE %I', current_database())
+    WHERE has_database_privilege('public', current_database(), 'TEMPORARY')
+    UNION ALL SELECT format('EXECUTE ON FUNCTION %s', oid::regprocedure) FROM pg_proc
+    WHERE proname IN ('lo_creat', 'lo_create', 'lo_from_bytea') AND pronamespace = 'pg_catalog'::regnamespace
+        AND has_function_privilege('public', oid, 'EXECUTE')) granted (privilege)
 UNION ALL
 SELECT 'restrict CREATE in the schema public to the owner',
     'GRANT CREATE ON SCHEMA public TO pg_database_owner; REVOKE CREATE ON SCHEMA public FROM PUBLIC'

@@ -44,7 +44,7 @@ WORK = (
     "EXPLAIN ANALYZE SELECT count(*) FROM events",
     "BEGIN; LOCK events, kinds, parts; COMMIT",
     "SELECT setval('events_id_seq', 1000), setval('plain_id_seq', 1000)",
-    "SELECT * FROM citus_tables, citus_shards, citus_schemas",
+    "SELECT * FROM citus_shards, citus_schemas, time_partitions",
     "SELECT citus_total_relation_size('parts'), count(*) FROM pg_class WHERE pg_table_is_visible(oid)",
     "DELETE FROM events WHERE kind = 2",
     "DELETE FROM kinds WHERE id = 2",
@@ -55,6 +55,9 @@ DENIED = (
     "CREATE TEMPORARY TABLE mine (id int)",
     "CREATE FUNCTION pg_temp.mine() RETURNS int LANGUAGE sql RETURN 1",
     "CREATE SCHEMA mine",
+    "SELECT lo_from_bytea(0, 'mine')",
+    "SELECT lo_create(0)",
+    "SELECT column_to_column_name('messages', 'not a node tree')",
     "ALTER TABLE messages ADD COLUMN mine int",
     "DROP TABLE messages",
     f"SET ROLE {APPLICATION}",
@@ -94,6 +97,7 @@ def test_data_login_defines_nothing_and_reaches_no_other_node(cluster):
             with pytest.raises(psycopg2.Error, match="permission denied|must be owner|not allowed on this node"):
                 node.sql(statement, user=DATA_LOGIN)
     assert cluster.sql("SELECT result FROM run_command_on_workers('SELECT 1')", user=APPLICATION) == [("1",)] * 2
+    assert cluster.value("SELECT lo_unlink(lo_create(0))", user=APPLICATION) == 1
 
 
 @pytest.mark.real_citus
