@@ -61,6 +61,11 @@ options:
     type: list
     elements: str
     default: []
+  recreated:
+    description: The paths of absent O(files) that a unit writes again when it starts.
+    type: list
+    elements: str
+    default: []
   only_if_exists:
     description: If this path does not exist, Cistern does not manage the units and the module does nothing.
     type: path

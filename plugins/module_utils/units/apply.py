@@ -76,8 +76,7 @@ def _apply(
         require_active_run()
         begin_changes()
         apply_steps(steps, spec, (OSError, RuntimeError, KeyError))
-        # Skip each `check_command` during verification: newly loaded state may still await confirmation.
-        loaded = dataclasses.replace(spec, units=[dataclasses.replace(unit, check_command=[]) for unit in spec.units])
+        loaded = _select_verifiable(spec)
         require_convergence(plan_unit_changes(loaded, observe.observe_units(loaded)))
     health += [] if steps and check_mode else find_open_bus(spec)
     public = [step.file for step in steps if isinstance(step, WriteFile) and step.file.secret_content is None]
@@ -89,4 +88,15 @@ def _apply(
         steps=summarize_steps(steps),
         diff=[files.build_file_diff(file, before[file.path]) for file in public],
         health=health + observe.find_exposed_exporters(spec),
+    )
+
+
+def _select_verifiable(spec: UnitsSpec) -> UnitsSpec:
+    """Omit the recreated files, and each `check_command`, because newly loaded state may still await confirmation."""
+    units = [
+        dataclasses.replace(unit, files=[path for path in unit.files if path not in spec.recreated], check_command=[])
+        for unit in spec.units
+    ]
+    return dataclasses.replace(
+        spec, files=[each for each in spec.files if each.path not in spec.recreated], units=units
     )

@@ -64,6 +64,7 @@ class UnitsSpec:
     users: list[str] = field(default_factory=list)
     units: list[Unit] = field(default_factory=list)
     remove_unlisted: list[str] = field(default_factory=list)
+    recreated: list[str] = field(default_factory=list)
     keep_foreign: list[str] = field(default_factory=list)
     only_if_exists: FilePath | None = None
     ownership_marker: FilePath | None = None

@@ -194,6 +194,7 @@ class BackupModel:
         return UnitsSpec(
             files=[*files, *self._list_metrics_files()],
             units=units,
+            recreated=forgotten,
             remove_unlisted=list_installed_python_module_globs(PROGRAM_DIR) if self.settings else [],
             checks=checks,
         )

@@ -206,6 +206,7 @@ class Backup(RedisInstance):
             files,
             users=[USER],
             units=services,
+            recreated=[file.path for file in forgotten],
             remove_unlisted=list_installed_python_module_globs(PROGRAM_DIRECTORY),
             checks=[
                 Check(["systemd-analyze", "calendar", calendar or "weekly"], [file.path])

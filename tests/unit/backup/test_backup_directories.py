@@ -173,6 +173,7 @@ def test_only_the_confirmation_deletes_the_record_of_the_repository(confirmation
     ):
         is_deleted = any(file.path == directory.state_file and file.absent for file in units.files)
         assert is_deleted == (directory.state_file in units.units[0].files) == (confirmation == "chat:repository")
+        assert units.recreated == [directory.state_file] * is_deleted
 
 
 def test_doctor_inspects_the_directories():

@@ -78,3 +78,12 @@ def test_keeps_the_failure_of_a_manually_started_job_without_a_schedule(failed: 
     timer = tmp_path / "backup@verify.timer"
     converge(UnitsSpec([describe_file(timer, absent=True)], units=[Unit(timer.name, absent=True)]))
     assert failed == {"backup@verify.service"}
+
+
+def test_converges_although_a_unit_recreates_a_deleted_file(failed, tmp_path, monkeypatch):
+    record, timer = tmp_path / "facts.json", tmp_path / "warm@kept.timer"
+    record.write_text("old")
+    monkeypatch.setattr(systemd, "run_systemctl", lambda *_words, **_options: record.write_text("new"))
+    files = [describe_file(timer), describe_file(record, absent=True)]
+    spec = UnitsSpec(files, units=[Unit(timer.name, [str(record)])], recreated=[str(record)])
+    assert apply.converge(spec, False, lambda: None).changed and record.read_text() == "new"
