@@ -11,6 +11,7 @@ import hostile_application as hostile
 import psycopg
 import pytest
 import upgrade_data
+from ansible_collections.cistern.core.plugins.module_utils.citus import public
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import journal
 from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade import (
     apply,
@@ -169,6 +170,12 @@ def test_statistics_cover_all_tables_and_need_no_synchronous_standby(cluster):
         query = "SELECT count(DISTINCT tablename) FROM pg_stats WHERE tablename ~ %s"
         assert cluster.value(query, ["^part"], database=other) == 2
         assert cluster.workers[0].value(query, ["^notes_[0-9]+$"], options=SHOW_SHARDS) == 4
+
+
+def test_rollback_leaves_no_recreated_function_to_everyone(cluster):
+    with LocalUpgrade(cluster) as upgrade, fail_after(steps.RunPgUpgrade, OSError("injected")):
+        assert upgrade.run() == "rolled back"
+        assert [node.sql(public.build_query([], [])) for node in cluster.nodes] == [[], []]
 
 
 def test_access_is_repaired_before_clients_are_admitted(cluster):

@@ -74,7 +74,7 @@ def restore(session: Session) -> None:
 
 
 def repair_access(session: Session, node: ServerSpec) -> None:
-    """Correct the roles' settings and privileges for the new version, as a run would, but before clients connect.
+    """Correct the roles' settings and privileges, as a run would, but before clients connect.
 
     With synchronous_mode_strict, a later commit would also wait for a standby.
     """

@@ -130,6 +130,8 @@ def _unpark(target: Upgrade) -> None:
     target.old.start()
     with target.old.connect() as session:
         metadata.unpark(session, target.journal.undo)
+        # That has recreated functions, with the default privileges.
+        metadata.repair_access(session, target.spec.node)
     target.old.stop()
 
 
