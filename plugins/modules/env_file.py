@@ -89,6 +89,7 @@ def main() -> None:
         if spec.validate_only:
             module.exit_json(changed=False)
         for file in changes.writes:
+            host.require_owner(file, module.check_mode)
             if text := files.explain_inaccessible_parent(file.path, file.owner):
                 remedy = "Grant access (chmod o+x), or choose another path."
                 raise Refused(Finding("FILE_DIRECTORY_INACCESSIBLE", f"Nothing was written: {text}", remedy))

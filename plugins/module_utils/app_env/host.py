@@ -64,6 +64,18 @@ def _may_be_planted(path: str, user: str) -> bool:
     return may_rename and not fs.has_permission(found, uid, stat.S_IRUSR)
 
 
+def require_owner(file: files.File, check_mode: bool) -> None:
+    """Raise Refused unless the user and the group of a file exist. In check mode, an earlier task may create them."""
+    if check_mode:
+        return
+    try:
+        fs.get_owner(file.owner, file.group)
+    except KeyError:
+        problem = f"the owner of {file.path}, {file.owner}:{file.group}, does not exist. Nothing was written"
+        remedy = "Create the user and the group, or correct app_env_owner, app_env_group or app_env_migration_owner"
+        raise Refused(Finding("APP_ENV_OWNER_MISSING", problem, remedy)) from None
+
+
 def is_writable_without_root(file: files.File) -> bool:
     """Whether a file is meant for the current user, who can also create it. Raises OSError."""
     try:

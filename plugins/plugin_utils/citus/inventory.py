@@ -51,7 +51,7 @@ def validate_inventory(cluster: Cluster) -> list[Finding]:
         *_validate_cluster_wide_variables(nodes),
         *_find_conflicts_between_nodes(nodes),
         *(high_availability.validate_cluster(cluster) if cluster.has_ha else ()),
-        *((finding.as_warning(), hosts) for finding, hosts in _find_warnings(nodes)),
+        *((finding.as_warning(), hosts) for finding, hosts in _find_warnings(cluster)),
     ]:
         found.setdefault(finding, []).extend(hosts)
     return [
@@ -202,7 +202,8 @@ def _find_conflicts(one: Node, other: Node) -> Iterator[Finding]:
         )
 
 
-def _find_warnings(nodes: Sequence[Node]) -> Iterator[tuple[Finding, list[str]]]:
+def _find_warnings(cluster: Cluster) -> Iterator[tuple[Finding, list[str]]]:
+    nodes = cluster.nodes
     counts = collections.Counter(node.machine for node in nodes)
     if sharing := [node.host for node in nodes if counts[node.machine] > 1]:
         problem = "nodes on the same machine share its memory and fail together"
@@ -212,7 +213,9 @@ def _find_warnings(nodes: Sequence[Node]) -> Iterator[tuple[Finding, list[str]]]
         warnings += certificates.find_ca_warnings(directory, "citus_ca_dir", nodes[0].authority.certificate)
         warnings += client_cas.find_parent_cas(nodes[0].authority, "citus_ca_dir")
         warnings += external_certificates.find_unused_certificates(directory, [node.host for node in nodes], "citus")
-    if not any(node.client_networks for node in nodes):
+    # PgBouncer has no socket for clients.
+    uses_socket = cluster.has_local_application and not any(node.pgbouncer for node in nodes)
+    if not uses_socket and not any(node.client_networks for node in nodes):
         problem = "is empty, so no application can connect over the network"
         warnings += [
             Finding("CITUS_CLIENTS_EMPTY", problem, "Add the networks of your clients", "citus_client_networks")

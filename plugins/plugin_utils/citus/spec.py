@@ -352,6 +352,8 @@ class Cluster:
     nodes: list[Node]
     # Empty unless Cistern provisions etcd.
     etcd_members: list[EtcdMember]
+    # Whether a node is also an application host.
+    has_local_application: bool = False
 
     @property
     def members(self) -> list[Member]:
@@ -371,7 +373,8 @@ def read_cluster(inventory: Inventory) -> Cluster:
     hosts = dict.fromkeys([*inventory.groups["citus_coordinator"], *inventory.groups["citus"]])
     nodes = [read_node(inventory[host]) for host in hosts]
     etcd_hosts = inventory.groups["citus_etcd"] if any(node.has_ha for node in nodes) else []
-    return Cluster(nodes, [read_etcd_member(inventory[host]) for host in etcd_hosts])
+    etcd_members = [read_etcd_member(inventory[host]) for host in etcd_hosts]
+    return Cluster(nodes, etcd_members, has_local_application=not hosts.keys().isdisjoint(inventory.groups["app"]))
 
 
 def read_etcd_member(variables: HostVariables) -> EtcdMember:

@@ -153,12 +153,15 @@ def _format_citus_summary(inventory: Inventory, problems: Sequence[Finding]) -> 
         return []
     reports = {host: each.node for host, each in observed.items() if each.node}
     coordinator, *workers = primaries = select_primaries(nodes, reports)
+    login = f"-p {coordinator.port} -U {cluster.role} {cluster.database}"
+    # A node's own machine needs a client certificate for TCP.
+    is_reachable = inventory[coordinator.host].get("citus_client_networks")
     fields = {
         "Coordinator": coordinator.host,
         "Workers": ", ".join(node.host for node in workers) or "none",
         "Standbys": ", ".join(node.host for node in nodes if all(node.host != each.host for each in primaries)),
         "Version": ", ".join(sorted(filter(None, installed))),
-        "Connect": f"psql -h {coordinator.address} -p {coordinator.port} -U {cluster.role} {cluster.database}",
+        "Connect": f"psql -h {coordinator.address} {login}" if is_reachable else f"on {coordinator.host}, psql {login}",
     }
     health = _format_health(inventory, problems, {"Citus", *(node.host for node in nodes)}, observed.values())
     return _format_section(f"Citus database {cluster.database}: {health}", fields)

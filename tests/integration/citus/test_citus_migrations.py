@@ -23,7 +23,9 @@ with transaction.atomic():
     user = User.objects.create_user("ada")
     for name in "abcdef":
         Message.objects.create(room=Room.objects.create(name=name), sender=user, body=name)
-Room.objects.get(name="a").delete()
+room = Room.objects.get(name="a")
+Message.objects.update_or_create(room_id=room.id, body="a", defaults={"likes": 1})
+room.delete()
 print(*Message.objects.filter(sender__username="ada").order_by("body").values_list("room__name", flat=True))
 user.delete()
 print(Message.objects.count())
@@ -77,8 +79,9 @@ def test_django_project_is_migrated_by_the_owner_and_runs_with_the_data_login(em
     assert "permission denied for schema public" in project.attempt("python manage.py migrate").stderr
     project.run(DJANGO_COMMAND)
     assert empty_cluster.sql(DISTRIBUTED) == [("chat_message",), ("chat_room",)]
-    project.write("chat/models.py", "    is_pinned = models.BooleanField(default=False, db_index=True)\n")
+    project.write("chat/models.py", "    likes = models.IntegerField(default=0, db_index=True)\n")
     project.run("python manage.py makemigrations chat")
+    project.run("sed -i s/IntegerField/PositiveIntegerField/ chat/models.py; python manage.py makemigrations chat")
     project.run(DJANGO_COMMAND)
     project.write("work.py", DJANGO_WORK)
     assert project.run("python manage.py shell --no-imports < work.py").splitlines() == ["b c d e f", "0"]

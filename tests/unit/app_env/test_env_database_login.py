@@ -126,3 +126,11 @@ def test_migration_file_is_private_and_restarts_no_application(tmp_path):
     options["database_login"]["migration_files"] = [{**file, "owner": "nobody"}]
     with raises(ModuleFailed, "APP_ENV_MIGRATION_OWNER_SHARED", "nobody"):
         run_module("env_file", {**options, "owner": "nobody"})
+
+
+@pytest.mark.root
+def test_missing_migration_owner_is_named_before_any_change(tmp_path):
+    file = {"path": f"{tmp_path}/owner.env", "owner": "absent", "group": "root", "mode": "0400", "secret_content": "x"}
+    with raises(ModuleFailed, "APP_ENV_OWNER_MISSING", "absent", "app_env_migration_owner"):
+        run_module("env_file", describe(tmp_path, "", migration_files=[file]))
+    assert (tmp_path / ".env").read_text() == "URL=\n"

@@ -6,6 +6,7 @@ unless `coordinators` is given. `errors` and `warnings` list the expected codes 
 """
 
 import copy
+import dataclasses
 import os
 import re
 
@@ -155,3 +156,10 @@ def test_warns_unless_all_nodes_can_share_the_backup_directory(is_mounted, uid, 
         "b": NodeDrift(False, has_network_repository=is_mounted, postgres_uid=uid),
     }
     assert [each.code for each in backup.find_backup_warnings(node, reports)] == codes
+
+
+def test_application_on_the_coordinator_needs_no_client_network():
+    cluster = dataclasses.replace(
+        citus_specs.build_cluster({"c": {}}, citus_client_networks=[]), has_local_application=True
+    )
+    assert inventory.validate_inventory(cluster) == []
