@@ -16,7 +16,7 @@ ALLOWED = {
         *("getuid", "geteuid", "getgid", "getegid", "getpid", "setresuid", "setresgid", "setgroups", "setsid"),
         *("getresuid", "getresgid", "getgroups", "initgroups", "memfd_create", "pread"),
         *("fork", "waitpid", "kill", "killpg", "_exit", "pipe", "dup2", "close", "read", "write"),
-        *("sched_getaffinity", "getloadavg", "nice", "uname"),
+        *("sched_getaffinity", "getloadavg", "nice", "uname", "sysconf"),
         *("fdopen", "fstat", "fchmod", "fchown", "fsync", "sync"),
         # These neither read a file nor change it.
         *("access", "readlink"),
