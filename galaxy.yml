@@ -49,6 +49,7 @@ build_ignore:
   - molecule
   - pki
   - pyproject.toml
+  - .python-version
   - reports
   - requirements.in
   - requirements.lock

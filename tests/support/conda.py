@@ -6,7 +6,7 @@ import subprocess
 from pathlib import Path
 
 DIRECTORY = Path(__file__).resolve().parents[2] / "lab/.state/conda"
-VERSIONS = {"redis-server": "8.8.0", "valkey-server": "9.1.0", "nodejs": "24.16.0"}
+VERSIONS = {"redis-server": "8.8.0", "valkey-server": "9.1.0", "nodejs": "26.10.0"}
 
 
 def install(package: str, version: str = "") -> Path:

@@ -1,4 +1,4 @@
-"""The README's two commands work at the first attempt, for a user with sudo on a minimal system with Python 3.14."""
+"""The README's two commands work at the first attempt, for a user with sudo on a minimal system."""
 
 import pytest
 import workstation

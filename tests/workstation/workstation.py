@@ -10,8 +10,11 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import conda
+
 ROOT = Path(__file__).resolve().parents[2]
 PODMAN = ROOT / "lab/podman"
+PYTHON_SERIES = (ROOT / ".python-version").read_text().strip()
 USER = "dev"
 PASSWORD = "throw-away"
 # The prompts of sudo and of sudo-rs.
@@ -26,6 +29,8 @@ useradd --create-home --shell /bin/bash --groups sudo {USER}
 echo {USER}:{PASSWORD} | chpasswd
 cat > {CA_BUNDLE}
 printf '[global]\\ncert = {CA_BUNDLE}\\n' > /etc/pip.conf
+chmod -R a+rX /opt/python
+ln -s /opt/python/bin/python{PYTHON_SERIES} /usr/local/bin
 """
 UNPACK = f"umask 077; mkdir -p '{CHECKOUT}'; cd '{CHECKOUT}'; tar -x --no-same-owner --no-same-permissions; git init -q"
 
@@ -61,7 +66,7 @@ class Workstation:
 
 
 def select_suite() -> str:
-    """Return a release with Python 3.14: Ubuntu 26.04 or, if its archive is unreachable, Debian testing."""
+    """Return Ubuntu 26.04 or, if its archive is unreachable, Debian testing."""
     is_reachable = subprocess.run([ROOT / "lab/sources", "resolute", "--probe"], check=False).returncode == 0
     return "resolute" if is_reachable else "forky"
 
@@ -114,6 +119,8 @@ def start(image: str, is_privileged: bool) -> Iterator[Workstation]:
     ]
     subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
     try:
+        python = conda.install("python", PYTHON_SERIES).parent
+        subprocess.run([PODMAN, "cp", python, f"{machine.name}:/opt/python"], check=True)
         machine.feed(SET_UP, Path(CA_BUNDLE).read_bytes())
         machine.feed(UNPACK, pack_checkout(), user=USER)
         yield machine
