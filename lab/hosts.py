@@ -9,7 +9,7 @@
 Required inventory variables: lab_network, lab_subnet and ansible_host. Optional host variables:
 
     lab_suite            release codename, such as bookworm or noble; the default is this machine's release.
-                         If Ubuntu's archive is unreachable, Debian testing replaces resolute (Ubuntu 26.04)
+                         With LAB_DEBIAN_TESTING=1, Debian testing replaces resolute (Ubuntu 26.04)
     lab_os_release       a file in lab/os-release that replaces the host's os-release, to simulate another system
     lab_memory           memory limit, such as 512m
     lab_keeps_bytecode   cache the bytecode of Ansible modules; see lab/bytecode.py
@@ -19,7 +19,6 @@ Inventory hosts with the same address share one container, named cistern-<lab_ne
 """
 
 import argparse
-import functools
 import hashlib
 import json
 import os
@@ -78,14 +77,8 @@ def select_suite(host_vars):
     """Return a host's release codename, or "" for this machine's. LAB_SUITE replaces Debian 12 and the default."""
     suite = host_vars.get("lab_suite", "")
     is_replaceable = suite in ("", "bookworm") and not host_vars.get("lab_os_release")
-    return (os.environ.get("LAB_SUITE") or suite) if is_replaceable else suite
-
-
-@functools.cache
-def substitute_unreachable(suite: str) -> str:
-    """Return the release that a host really gets: Debian testing if Ubuntu 26.04 cannot be downloaded."""
-    is_unreachable = suite == "resolute" and subprocess.run([LAB / "sources", suite, "--probe"]).returncode
-    return "forky" if is_unreachable else suite
+    suite = (os.environ.get("LAB_SUITE") or suite) if is_replaceable else suite
+    return "forky" if suite == "resolute" and os.environ.get("LAB_DEBIAN_TESTING") else suite
 
 
 def read_inventory(path):
@@ -216,8 +209,6 @@ def build_image(suite):
 
 def start_hosts(path):
     network, subnet, machines = read_inventory(path)
-    for machine in machines:
-        machine["suite"] = substitute_unreachable(machine["suite"])
     suites = {machine["suite"] for machine in machines}
     with ThreadPoolExecutor() as pool:
         images = dict(zip(suites, pool.map(build_image, suites), strict=True))

@@ -142,6 +142,7 @@ def get_local_target() -> Target:
 def get_host_target(suite: str = "bookworm") -> Target:
     """Return a lab host with this `lab_suite`. LAB_SUITE replaces Debian 12, as in lab/hosts.py."""
     suite = (os.environ.get("LAB_SUITE") or suite) if suite == "bookworm" else suite
+    suite = "forky" if suite == "resolute" and os.environ.get("LAB_DEBIAN_TESTING") else suite
     distribution = "debian" if suite in ("bullseye", "bookworm", "trixie", "forky") else "ubuntu"
     return Target(distribution, suite, POSTGRESQL_BY_SUITE.get(suite, HOST_POSTGRESQL))
 

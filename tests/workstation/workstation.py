@@ -66,9 +66,8 @@ class Workstation:
 
 
 def select_suite() -> str:
-    """Return Ubuntu 26.04 or, if its archive is unreachable, Debian testing."""
-    is_reachable = subprocess.run([ROOT / "lab/sources", "resolute", "--probe"], check=False).returncode == 0
-    return "resolute" if is_reachable else "forky"
+    """Return Ubuntu 26.04 or, with LAB_DEBIAN_TESTING, Debian testing."""
+    return "forky" if os.environ.get("LAB_DEBIAN_TESTING") else "resolute"
 
 
 def build_image(suite: str, packages: str = "apt,sudo,sudo-rs,make,git,python3,ca-certificates") -> str:
