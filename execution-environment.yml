@@ -13,6 +13,6 @@ dependencies:
   galaxy:
     collections:
       - {name: community.crypto, version: '>=2.17.1'}
-      - {name: community.postgresql, version: '>=3.3.0'}
+      - {name: community.postgresql, version: '>=3.3.0,<6.0.0'}
   python: meta/ee-requirements.txt
   system: bindep.txt

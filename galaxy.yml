@@ -10,7 +10,8 @@ license_file: LICENSE
 tags: [redis, sentinel, postgresql, citus, cache, monitoring]
 dependencies:
   community.crypto: '>=2.17.1'
-  community.postgresql: '>=3.3.0'
+  # 6.0 removes the option `groups` of postgresql_membership, whose replacement needs 5.0.
+  community.postgresql: '>=3.3.0,<6.0.0'
 # The only definition of this address. Run `make docs` after a change.
 repository: https://github.com/cistern/core
 # Files that only a development checkout needs: tests, the lab, inventories and tools.

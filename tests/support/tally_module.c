@@ -2,6 +2,7 @@
  *
  *     TALLY.SET key number    store an integer
  *     TALLY.GET key           return it, or nil
+ *     TALLY.PEEK key          the same, but like FT.CONFIG of Search it exists only outside a Cluster
  *
  * The directive `tally-limit` (`tally.limit` before Redis 8.0) has no effect. With any argument, the module also saves
  * state outside the keys in RDB files, as Search does for its indexes.
@@ -12,7 +13,7 @@
 
 enum { OK, FAILED };
 enum { READ = 1, WRITE = 2 };
-enum { BEFORE_KEYS = 1, UNPREFIXED = 1 << 9 };
+enum { BEFORE_KEYS = 1, UNPREFIXED = 1 << 9, IN_CLUSTER = 1 << 5 };
 
 static void *(*Alloc)(unsigned long);
 static void (*Free)(void *);
@@ -22,6 +23,7 @@ static int (*CreateCommand)(void *, const char *, void *, const char *, int, int
 static void *(*CreateDataType)(void *, const char *, int, void *);
 static int (*RegisterNumericConfig)(void *, const char *, long long, unsigned, long long, long long, void *, void *, void *, void *);
 static int (*LoadConfigs)(void *);
+static int (*GetContextFlags)(void *);
 static void *(*OpenKey)(void *, void *, int);
 static void (*CloseKey)(void *);
 static void *(*ModuleTypeGetType)(void *);
@@ -86,7 +88,7 @@ int RedisModule_OnLoad(void **context, void **arguments, int count) {
     IMPORT(CreateDataType); IMPORT(RegisterNumericConfig); IMPORT(LoadConfigs); IMPORT(OpenKey); IMPORT(CloseKey);
     IMPORT(ModuleTypeGetType); IMPORT(ModuleTypeGetValue); IMPORT(ModuleTypeSetValue); IMPORT(StringToLongLong);
     IMPORT(ReplicateVerbatim); IMPORT(ReplyWithError); IMPORT(ReplyWithLongLong); IMPORT(ReplyWithNull);
-    IMPORT(SaveSigned); IMPORT(LoadSigned); IMPORT(EmitAOF);
+    IMPORT(SaveSigned); IMPORT(LoadSigned); IMPORT(EmitAOF); IMPORT(GetContextFlags);
     if (IsModuleNameBusy("tally"))
         return FAILED;
     SetModuleAttribs(context, "tally", 1, 1);
@@ -101,6 +103,8 @@ int RedisModule_OnLoad(void **context, void **arguments, int count) {
         return FAILED;
     if (RegisterNumericConfig(context, "tally-limit", 0, UNPREFIXED, 0, 1000, get_limit, set_limit, 0, 0) != OK)
         RegisterNumericConfig(context, "limit", 0, 0, 0, 1000, get_limit, set_limit, 0, 0);
+    if (!(GetContextFlags(context) & IN_CLUSTER) && CreateCommand(context, "tally.peek", get, "readonly", 1, 1, 1))
+        return FAILED;
     return LoadConfigs(context) || CreateCommand(context, "tally.set", set, "write", 1, 1, 1) ||
            CreateCommand(context, "tally.get", get, "readonly", 1, 1, 1);
 }

@@ -116,7 +116,9 @@ def _check_worker_identity_and_shards(worker: Member, cluster: Metadata) -> Risk
 
 
 def _check_unregistered_worker(worker: Member, cluster: Metadata) -> Risk | None:
-    group = worker.metadata.group
+    # Citus 13.3 and 14.1 reset the group of a node that they remove, but leave its pg_dist_node.
+    listed = (node.group for node in worker.metadata.nodes if node.endpoint == worker.endpoint)
+    group = worker.metadata.group or next(listed, 0)
     registered = _find_primary(cluster, group)
     if registered and group != 0:
         address, port = split_endpoint(worker.endpoint)

@@ -37,7 +37,8 @@ LOAD_LIMIT_BYTES = 64 << 20
 LOAD_TIMEOUT_SECONDS = 60
 COPY_PREFIX = "cistern-kept-"
 # Opcodes and string encodings from src/rdb.h.
-_FUNCTION, _AUX, _RESIZE_DB, _SELECT_DB, _EOF = 245, 250, 251, 254, 255
+_FUNCTION, _MODULE_STATE, _AUX, _RESIZE_DB, _SELECT_DB, _EOF = 245, 247, 250, 251, 254, 255
+_MODULE_INTEGERS, _MODULE_FLOAT_WIDTHS, _MODULE_STRING = (1, 2), {3: 4, 4: 8}, 5
 _INTEGER_WIDTHS, _LZF = {0: 1, 1: 2, 2: 4}, 3
 
 
@@ -255,21 +256,38 @@ def read_header(settings: Settings, path: str) -> RdbHeader:
 
 def _read_rdb_header(path: str) -> RdbHeader:
     """Parse the header of an RDB file as far as it is readable. The layout is that of rdbSaveRio() in src/rdb.c."""
-    header = RdbHeader()
+    header, has_module_state = RdbHeader(), False
     with contextlib.suppress(OSError, LookupError, ValueError), fs.open(path, "rb") as file:
         if not file.read(9).startswith((b"REDIS", b"VALKEY")):
             return header
-        while (opcode := file.read(1)[0]) in (_AUX, _FUNCTION):
+        while (opcode := file.read(1)[0]) in (_AUX, _FUNCTION, _MODULE_STATE):
+            if opcode == _MODULE_STATE:
+                _skip_module_state(file)
+                has_module_state = True
+                continue
             name = _read_rdb_string(file)
             if opcode == _AUX:
                 header = _add_auxiliary_field(header, name, _read_rdb_string(file))
         # In a single-file AOF, commands may follow the 8-byte checksum.
-        header = dataclasses.replace(header, is_empty=opcode == _EOF and len(file.read(9)) <= 8)
+        is_empty = opcode == _EOF and len(file.read(9)) <= 8 and not has_module_state
+        header = dataclasses.replace(header, is_empty=is_empty)
         if opcode == _SELECT_DB:
             header = dataclasses.replace(header, databases=[_read_rdb_length(file)])
             if file.read(1)[0] == _RESIZE_DB:
                 header = dataclasses.replace(header, keys=_read_rdb_length(file))
     return header
+
+
+def _skip_module_state(file: typing.IO[bytes]) -> None:
+    """Skip what a module saves before the keys, such as Search's indexes; see rdbLoadCheckModuleValue()."""
+    _module_id = _read_rdb_length(file)
+    while kind := _read_rdb_length(file):
+        if kind in _MODULE_INTEGERS:
+            _read_rdb_length(file)
+        elif kind == _MODULE_STRING:
+            _read_rdb_string(file)
+        else:
+            file.seek(_MODULE_FLOAT_WIDTHS[kind], os.SEEK_CUR)
 
 
 def _add_auxiliary_field(header: RdbHeader, name: str, value: str) -> RdbHeader:

@@ -44,17 +44,23 @@ def read_running_settings(client: Client, names: Iterable[str] = ()) -> dict[str
         reply.update(parse_pairs(client.execute_command("CONFIG", "GET", name)))
     settings = {name: "" if text is None else str(text) for name, text in reply.items() if name not in _NOT_SETTINGS}
     # CONFIG GET omits these two directives, so they are compared by their effect: the names of commands and modules.
-    settings["rename-command"] = " ".join(sorted(_list_commands(client)))
     settings["loadmodule"] = modules.query_loaded(client)
+    settings["rename-command"] = " ".join(sorted(_list_commands(client, settings["loadmodule"])))
     return settings
 
 
-def _list_commands(client: Client) -> list[str]:
-    """Return the command names. COMMAND LIST is much faster than COMMAND, which describes each command."""
+def _list_commands(client: Client, loaded: str) -> list[str]:
+    """Return the command names. COMMAND LIST is much faster than COMMAND, which describes each command.
+
+    Those of modules are left out. They cannot be renamed, and Search has other commands in a Cluster than outside.
+    """
     try:
-        return client.execute_command("COMMAND", "LIST")
+        names = {*client.execute_command("COMMAND", "LIST")}
     except RedisError:  # Before Redis 7.0.
         return [command[0] for command in client.execute_command("COMMAND")]
+    for module in modules.parse_loaded(loaded):
+        names -= {*client.execute_command("COMMAND", "LIST", "FILTERBY", "MODULE", module)}
+    return [*names]
 
 
 def wait_until_loaded(client: Client, seconds: float = STALL_SECONDS) -> None:

@@ -50,6 +50,26 @@ def test_workers_are_not_added_to_a_coordinator_that_lost_its_data(cluster):
     assert [worker.value("SELECT count(*) FROM pg_dist_shard") for worker in cluster.workers] == [21, 21]
 
 
+@pytest.mark.parametrize("has_shards", [False, True])
+def test_removed_worker_whose_group_citus_has_reset_can_rejoin_unless_it_had_shards(cluster, has_shards):
+    worker = cluster.start_worker()
+    cluster.run("citus_node", rebalance=has_shards)
+    if has_shards:
+        group = worker.value("TABLE pg_dist_local_group")
+        for table in ("pg_dist_placement", "pg_dist_node"):
+            cluster.sql(f"DELETE FROM {table} WHERE groupid = {group}")
+    else:
+        cluster.run("citus_node", absent=worker)
+    # Citus does this at a removal from 13.3 and 14.1 on.
+    worker.sql("UPDATE pg_dist_local_group SET groupid = 0")
+    if has_shards:
+        with raises(ModuleFailed, "CITUS_NODE_FOREIGN", worker.name):
+            cluster.run("citus_node")
+    else:
+        assert cluster.run("citus_node")["steps"] == [Message("CITUS_NODE_ADD", worker.name)]
+        assert cluster.is_fully_connected()
+
+
 def test_worker_without_shards_can_rejoin_the_cluster_after_it_was_removed_or_lost(cluster):
     worker = cluster.start_worker()
     cluster.run("citus_node")

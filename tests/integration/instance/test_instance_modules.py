@@ -35,6 +35,22 @@ def test_packaged_modules_stay_loaded_across_runs_and_rewrites(packaged):
     assert packaged.call("TALLY.GET", "visits") == 7
 
 
+def test_cluster_node_converges_although_a_module_has_other_commands_outside_a_cluster(network):
+    instance = Deployment(network, 3, redis_mode="cluster").instances[0]
+    tally_module.install(instance.host)
+    instance.configure()
+    assert list_modules(instance) == ["tally"] and converge(instance) == []
+
+
+def test_keys_of_a_snapshot_are_estimated_behind_the_state_of_a_module(instance):
+    instance.variables["redis_config"] = {"loadmodule": [f"{tally_module.install(instance.host)} state"]}
+    converge(instance)
+    instance.client().mset({f"key:{number}": number for number in range(700)})
+    instance.call("SAVE")
+    found = data_files.inspect_rdb_and_aof_files({"dir": str(instance.data_directory)})
+    assert (found.exact, found.keys) == (False, 700)
+
+
 def test_modules_that_an_upgrade_adds_are_loaded(instance):
     path = tally_module.install(instance.host)
     assert str(path) in instance.configure(check=True)["diff"][0]["after"]
