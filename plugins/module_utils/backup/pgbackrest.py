@@ -1,12 +1,13 @@
 """Run pgBackRest and translate its errors.
 
-Secrets are in a configuration file that only postgres can read, never in arguments. Only features common to 2.45
-(Debian 12) and 2.55 (Debian 13) are used.
+Secrets are in a configuration file that only postgres can read, never in arguments. Only public commands of 2.45
+(Debian 12) to 2.60 are used.
 """
 
 from __future__ import annotations
 
 import json
+import os
 import re
 import subprocess
 from dataclasses import dataclass, field
@@ -23,6 +24,9 @@ QUERY_TIMEOUT_SECONDS = 120
 LOCKED = 50
 # Stanza status in `info`: 0 OK, 1 missing stanza, 2 no backup. Higher values are repository errors.
 NO_BACKUP = 2
+# By default, 2.60 neither restores a backup with a damaged page, which may be the only one, nor expires around it.
+# Earlier releases reject an unknown option as an argument, but ignore it in the environment.
+ENVIRONMENT = {"PGBACKREST_CHECKSUM_PAGE_ERROR": "n"}
 KNOWN_ERRORS = (
     (
         r"'sftp' is not allowed",
@@ -41,6 +45,16 @@ KNOWN_ERRORS = (
         ),
     ),
     (
+        r"\bRequestTimeTooSkewed\b",
+        NotReachable,
+        Finding("BACKUP_CLOCK_SKEWED", "the repository rejects this node's time", "Synchronize this node's clock"),
+    ),
+    (
+        r"\b(AuthorizationHeaderMalformed|PermanentRedirect)\b",
+        NotReachable,
+        Finding("BACKUP_REGION_WRONG", "the bucket is in another region", "Correct s3-region in citus_backup"),
+    ),
+    (
         r"failed with 404",
         NotReachable,
         Finding(
@@ -50,7 +64,7 @@ KNOWN_ERRORS = (
         ),
     ),
     (
-        r"failed with 403|authentication failed",
+        r"failed with 403|authentication failed|\b(Expired|Invalid)Token\b",
         NotReachable,
         Finding(
             "BACKUP_ACCESS_DENIED",
@@ -68,7 +82,8 @@ KNOWN_ERRORS = (
         ),
     ),
     (
-        r"unable to connect|unable to get address|timeout after \d+ms waiting|\[11[013]\]|init libssh2",
+        r"unable to connect|unable to get address|timeout after \d+ms waiting|\[11[013]\]|init libssh2"
+        r"|\[(429|50[0234])\] ",
         NotReachable,
         Finding(
             "BACKUP_REPOSITORY_UNREACHABLE",
@@ -149,9 +164,10 @@ class PgBackRest:
         """Run a pgBackRest command with a timeout of `seconds`, and return its output. Raises BackupFailed."""
         words = [*self.launcher, BINARY, f"--config={self.config}", *([f"--stanza={self.stanza}"] if stanza else [])]
         words += ["--log-level-console=off", "--log-level-stderr=error", *options, command, *([path] if path else [])]
+        environment = {**os.environ, **ENVIRONMENT}
         try:
             done = subprocess.run(
-                words, stdin=subprocess.DEVNULL, capture_output=True, timeout=seconds, check=False, cwd="/"
+                words, stdin=subprocess.DEVNULL, capture_output=True, timeout=seconds, cwd="/", env=environment
             )
         except subprocess.TimeoutExpired as error:
             raise NotReachable(
@@ -265,6 +281,9 @@ def classify_error(text: str, command: str, code: int = 0) -> BackupFailed:
     detail = re.sub(r"^ERROR: ", "", re.sub(r"[^\x20-\x7e]+.*", "...", first))[:300]
     # Ignore quoted host names and paths, and the HTTP headers after "***". They could match any pattern.
     searchable = re.sub(r"'[^'\n]*'", _redact_quoted_name, text.split("\n*** ")[0])
+    # The body of an S3 or Azure response names the cause, which the HTTP status does not.
+    if cause := re.search(r"<Code>(\w{1,60})</Code>", text, re.ASCII):
+        detail, searchable = f"{detail} {cause[1]}", f"{searchable} {cause[1]}"
     if command == "restore" and "No space left" in searchable:
         return BackupFailed(Finding("RESTORE_DISK_FULL", f"this node's disk is full (pgbackrest {command}: {detail})"))
     for pattern, kind, meaning in KNOWN_ERRORS:

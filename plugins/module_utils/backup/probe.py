@@ -224,13 +224,21 @@ class _PgBackRestProbe(_Probe):
             return [each.label for each in pgbackrest.info().get(self.spec.series, Stanza()).backups]
 
     def test(self, settings: Settings) -> bool:
-        name = f"cistern-probe-{os.urandom(6).hex()}"
         with self._open(settings) as pgbackrest:
             if not (stanzas := pgbackrest.info()):
                 _check_repository_is_not_lost(self.spec)
-            for command in ("repo-put", "repo-rm"):
-                pgbackrest.call(command, seconds=TIMEOUT_SECONDS, stanza=False, path=name)
+            self._write_scratch_stanza(pgbackrest, re.findall(r"(?m)^pg1-path=(.*)", settings["pgbackrest.conf"])[0])
         return bool(stanzas.get(self.spec.series, Stanza()).backups)
+
+    def _write_scratch_stanza(self, pgbackrest: PgBackRest, data_dir: str) -> None:
+        """Create and delete a stanza. That needs a control file, so a node without data tests only reading."""
+        if not fs.exists(f"{data_dir}/global/pg_control"):
+            return
+        pgbackrest.stanza, location = f"cistern-probe-{os.urandom(6).hex()}", f"--pg1-path={data_dir}"
+        pgbackrest.call("stanza-create", "--no-online", location, seconds=TIMEOUT_SECONDS)
+        pgbackrest.call("stop", seconds=TIMEOUT_SECONDS)
+        # Without --force, the server would have to be stopped.
+        pgbackrest.call("stanza-delete", "--force", location, seconds=TIMEOUT_SECONDS)
 
     @contextlib.contextmanager
     def _open(self, settings: Settings) -> Iterator[PgBackRest]:

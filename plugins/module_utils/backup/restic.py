@@ -1,7 +1,7 @@
 """Run restic and translate its errors.
 
-Secrets are passed in files and in the environment, never in arguments. Only features common to 0.14 (Debian 12) and
-0.18 (Debian 13) are used.
+Secrets are passed in files and in the environment, never in arguments. Only features common to 0.14 (Debian 12) to
+0.19 are used.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ import re
 import shlex
 import subprocess
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ..host import fs, records, wait
 from ..host.findings import Finding
@@ -32,6 +32,13 @@ ABSENT = re.compile(
 NO_BUCKET = re.compile(r"bucket does not exist|NoSuchBucket", re.IGNORECASE)
 UNREACHABLE = re.compile(
     r"dial tcp|connection refused|connection reset|no such host|timed? ?out|ssh: |subprocess ssh", re.IGNORECASE
+)
+# S3's messages for a deleted key and a wrong secret. They resemble those for a missing and a corrupt repository.
+REJECTED_KEY = re.compile(r"Access Key Id you provided does not exist|signature we calculated does not match")
+ACCESS_DENIED = Finding(
+    "BACKUP_ACCESS_DENIED",
+    "the repository denied access",
+    "Check the credentials in redis_backup and their permissions on the repository",
 )
 KNOWN_ERRORS = (
     (
@@ -68,15 +75,7 @@ KNOWN_ERRORS = (
         BackupFailed,
         Finding("BACKUP_SFTP_WRITE_FAILED", "the SFTP server rejected a write; its disk may be full"),
     ),
-    (
-        r"read-only file system|permission denied|403 Forbidden|Access Denied",
-        NotReachable,
-        Finding(
-            "BACKUP_ACCESS_DENIED",
-            "the repository denied access",
-            "Check the credentials in redis_backup and their permissions on the repository",
-        ),
-    ),
+    (r"read-only file system|permission denied|403 Forbidden|Access Denied", NotReachable, ACCESS_DENIED),
     (r"no snapshot found|no matching ID", BackupFailed, Finding("BACKUP_NOT_FOUND", "the snapshot does not exist")),
     (
         r"ciphertext verification failed|invalid data returned|does not match|hash mismatch|contains (\d+ )?errors",
@@ -161,6 +160,8 @@ class Restic:
             )
         except subprocess.TimeoutExpired as error:
             detail = _summarize_errors(_decode_errors(error.stderr or ""))
+            if REJECTED_KEY.search(detail):
+                raise _classify_error(detail, words[0]) from error
             if NO_BUCKET.search(detail):
                 raise NotReachable(
                     Finding(
@@ -234,6 +235,8 @@ def _classify_error(text: str, operation: str) -> BackupFailed:
     detail = _summarize_errors(text)
     if operation == "init" and re.search("already (exists|initialized)", detail):
         return AlreadyInitialized(Finding("BACKUP_RESTIC_FAILED", f"restic init failed: {detail}"))
+    if REJECTED_KEY.search(text):
+        return NotReachable(replace(ACCESS_DENIED, problem=f"{ACCESS_DENIED.problem} (restic {operation}: {detail})"))
     # Other lines may be an SSH server's banner, or errors that a retry has overcome.
     if any(ABSENT.search(line) and not UNREACHABLE.search(line) for line in text.splitlines()):
         return NoRepository(

@@ -374,6 +374,7 @@ def _select_base_backups(
             point=point.name,
             label=backup.label,
             bytes=backup.bytes,
+            has_damaged_pages=backup.error,
             timeline=position.timeline,
             group=int(group),
             addresses=addresses,

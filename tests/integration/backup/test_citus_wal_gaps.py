@@ -235,3 +235,20 @@ def test_node_with_its_own_repository_finds_its_gap_itself(cluster):
         create_point(cluster)
         next(local.glob(f"archive/*/*/*/{segment}-*")).unlink()
         assert run_job(cluster, worker, "check").message == Message("BACKUP_CREATE", segment, "BACKUP_EXPIRY_DEFERRED")
+
+
+def test_backup_with_a_damaged_page_is_restored_and_expired_around(cluster):
+    worker = cluster.workers[0]
+    worker.sql("CREATE INDEX damaged ON notes (id)")
+    path = worker.data_dir / worker.value("SELECT pg_relation_filepath('damaged')")
+    worker.stop()
+    with path.open("r+b") as file:
+        file.seek(8192 + 4000)
+        file.write(b"damage")
+    worker.start()
+    for _backup in range(3):
+        for node in cluster.nodes:
+            run_job(cluster, node, "full")
+        create_point(cluster)
+    assert plan(cluster, "latest").nodes[worker.name].has_damaged_pages
+    restore_latest(cluster)

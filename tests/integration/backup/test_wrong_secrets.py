@@ -238,7 +238,7 @@ def test_moved_repository_is_accepted_and_unchanged_settings_are_not_tested(requ
     try:
         assert try_settings(target, keep={"daily" if name == "redis_backup" else "full": 9}) == []
         assert try_settings(target, repository=locate(name, moved)) == []
-        assert not [*moved.glob("cistern-probe-*"), *moved.glob("locks/*")]
+        assert not [*moved.rglob("cistern-probe-*"), *moved.glob("locks/*")]
     finally:
         target.repository.unlink()
         moved.rename(target.repository)

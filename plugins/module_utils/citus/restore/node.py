@@ -110,6 +110,10 @@ class Restore:
             fs.rmdir(request.tablespaces)
         self._save_as_fetched(replace(self.journal, tables=tables))
         self.notes.append(f"restored {len(tables)} tables with {sum(tables.values())} rows")
+        if plan.has_damaged_pages:
+            problem = f"the backup {plan.label} has pages with invalid checksums, and no other one reaches {plan.point}"
+            remedy = 'See "Damaged pages" in docs/recovery/citus-recovery.md'
+            self.notes.append(Finding("RESTORE_PAGES_DAMAGED", problem, remedy).as_warning())
 
     def _save_as_fetched(self, progress: Journal) -> None:
         self._save(

@@ -42,6 +42,8 @@ class RestorePlan:
     label: str = ""
     bytes: int = 0
     timeline: int = 0
+    # Whether that backup has pages with invalid checksums.
+    has_damaged_pages: bool = False
     # This node's group, and {group: (address, port)} of all nodes after the restore.
     group: int | None = None
     addresses: dict[str, tuple[str, int]] = field(default_factory=dict)
