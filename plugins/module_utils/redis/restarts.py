@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
@@ -40,10 +41,15 @@ def format_reasons(reasons: Iterable[RestartReason]) -> str:
 
 
 def find_mtime_to_keep(file: File, found: FileState | None) -> float | None:
-    """Return a unit file's current mtime if only its comments change, or None. A newer one would trigger a restart."""
+    """Return a file's current mtime if its change does not affect the process, or None. A newer one means a restart."""
     if not found or not file.needs_restart or file.absent:
         return None
-    return found.mtime if files.strip_comments(file.text) == files.strip_comments(found.text) else None
+    return found.mtime if _list_process_settings(file.text) == _list_process_settings(found.text) else None
+
+
+def _list_process_settings(text: str | None) -> list[str]:
+    """Omit comments, and the sections of a unit file that a daemon-reload applies."""
+    return files.strip_comments(re.sub(r"(?ms)^\[(Unit|Install)\]$.*?(?=^\[|\Z)", "", text or ""))
 
 
 def find_upgrade_reasons(installed: str, running: str | None, unit: UnitState) -> list[RestartReason]:
