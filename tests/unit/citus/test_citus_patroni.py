@@ -31,6 +31,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps im
     Restart,
     Start,
     StartPatroni,
+    StartSocket,
     StorePatroniSettings,
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import systemd, wait
@@ -103,6 +104,7 @@ PLANS = {
     "new standby": ({"patroni": {"is_primary": False}}, NEW_HOST, [CreateStandby]),
     "member without data is never initialized": ({}, NO_DATA, []),
     "stopped member": ({}, {"running": None, "patroni": {"is_running": False}}, [StartPatroni]),
+    "inactive socket is started without a restart": ({}, {"patroni": {"is_socket_inactive": True}}, [StartSocket]),
     "conversion leaves the restart to Patroni": ({}, {**UNMANAGED, "new_values": {"max_connections": "200"}}, []),
     "conversion loads a new library first": (
         {},

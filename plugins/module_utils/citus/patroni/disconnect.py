@@ -8,6 +8,7 @@ import subprocess
 
 from ...host.findings import Finding, Severity
 
+SOCKET = "cistern-citus-disconnect.socket"
 REQUIREMENTS = "CAP_NET_ADMIN, iproute2 and a kernel with CONFIG_INET_DIAG_DESTROY"
 
 

@@ -19,6 +19,7 @@ from .. import access, client, cluster, sandbox
 from ..data_directory import inspect_data_directory, read_postmaster_status
 from ..password.observe import read_roles
 from ..password.plan import determine_rotation
+from ..patroni import disconnect
 from ..patroni.spec import format_unit_name
 from ..spec import SUPERUSER, Connection
 from . import settings, startup, validate
@@ -117,8 +118,8 @@ def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> Ser
     data = inspect_data_directory(spec.data_dir)
     clusters = list_postgres_clusters(f"{spec.config_dir}/postgresql.conf")
     configured = inspect_data_directory(clusters[0].directory or spec.data_dir) if clusters else None
-    names = [spec.unit, format_unit_name(spec.version, spec.cluster), logrotate.TIMER]
-    unit, patroni_unit, timer = systemd.read_unit_states(names).values()
+    names = [spec.unit, format_unit_name(spec.version, spec.cluster), logrotate.TIMER, disconnect.SOCKET]
+    unit, patroni_unit, timer, socket = systemd.read_unit_states(names).values()
     state = ServerState(
         data=data,
         configured_data=configured,
@@ -127,7 +128,7 @@ def _observe_server(spec: DesiredServer, version: tuple[int, int] | None) -> Ser
         unit=unit,
         tls=certificate.observe_certificate(spec.tls),
         version=version,
-        patroni=_observe_patroni(spec, patroni_unit),
+        patroni=_observe_patroni(spec, patroni_unit, socket),
         free_bytes=fs.read_free_bytes(spec.data_dir),
         missing_packages=packages.find_missing_packages(spec.packages),
         has_locale=is_locale_installed(spec.database.locale),
@@ -307,11 +308,12 @@ def _collect_versions(
 # -- Patroni
 
 
-def _observe_patroni(spec: ServerSpec, unit: systemd.UnitState) -> PatroniState:
+def _observe_patroni(spec: ServerSpec, unit: systemd.UnitState, socket: systemd.UnitState) -> PatroniState:
     is_running = unit.active in ("active", "reloading")
     return PatroniState(
         is_managed=is_running or unit.enabled == "enabled",
         is_running=is_running,
+        is_socket_inactive=socket.active != "active",
         settings=read_patroni_settings(spec),
         control=read_control_data(spec) if spec.patroni else None,
         has_standby_signal=fs.exists(f"{spec.data_dir}/standby.signal"),

@@ -24,6 +24,7 @@ from .steps import (
     ServerStep,
     Start,
     StartPatroni,
+    StartSocket,
     StorePatroniSettings,
     WriteFile,
     WritePatroniConfig,
@@ -222,7 +223,8 @@ def _plan_patroni_steps(cluster: str, spec: PatroniSpec, state: PatroniState) ->
         return [StartPatroni(cluster)]
     # An operator may pause Patroni.
     applied = {name: value for name, value in state.settings.items() if name != "pause"}
-    return [StorePatroniSettings()] if state.settings and applied != spec.settings.build_document() else []
+    is_outdated = state.settings and applied != spec.settings.build_document()
+    return [*([StartSocket()] if state.is_socket_inactive else []), *([StorePatroniSettings()] if is_outdated else [])]
 
 
 def find_restart_reasons(spec: DesiredServer, state: ServerState) -> list[str]:

@@ -93,6 +93,8 @@ class PatroniState:
     # Whether the Patroni unit is enabled or running. Patroni then runs the server instead of the postgresql@ unit.
     is_managed: bool = False
     is_running: bool = False
+    # Patroni's unit starts disconnect.SOCKET only when it starts itself.
+    is_socket_inactive: bool = False
     # The dynamic configuration that this node has applied. It can have any of Patroni's settings.
     settings: dict[str, object] = field(default_factory=dict)
     # None without an initialized data directory.

@@ -14,6 +14,7 @@ from ...host.lock import hold_machine_lock
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from .. import sandbox
 from ..membership import REBUILD
+from ..patroni import disconnect
 from ..spec import SUPERUSER
 from . import control, rollback
 from .observe import Server
@@ -212,6 +213,17 @@ class StartPatroni(_ClusterStep):
 
     def apply(self, target: Server) -> None:
         Patroni(target).start()
+
+
+@dataclass(frozen=True)
+class StartSocket(ServerStep):
+    code, hazard = "UNIT_START", HARMLESS
+
+    def describe(self) -> str:
+        return f"start {disconnect.SOCKET}"
+
+    def apply(self, target: Server) -> None:
+        systemd.run_systemctl("start", disconnect.SOCKET)
 
 
 @dataclass(frozen=True)
