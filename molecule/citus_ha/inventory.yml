@@ -74,7 +74,9 @@ all:
         repository: {ansible_host: 10.213.33.10}
     store:
       hosts:
-        store1: {ansible_host: 10.213.33.9}
+        store1:
+          ansible_host: 10.213.33.9
+          store_settings: {bucket: cistern, keys: {throw-away-2-of-molecule: 'throw-away#3\of$molecule'}}
     app:
       vars: {app_env_path: /srv/app/.env, app_env_owner: ops, app_env_group: ops}
       hosts:

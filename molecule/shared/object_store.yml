@@ -3,7 +3,6 @@
   become: true
   gather_facts: false
   tasks:
-    # moto implements the S3 API in memory and accepts any credentials.
     - name: Install the S3 server and a TLS proxy
       ansible.builtin.apt:
         name: [python3-moto, python3-flask, python3-flask-cors, haproxy, openssl]
@@ -18,6 +17,18 @@
           -keyout /tmp/key -out /etc/ssl/store.crt && cat /etc/ssl/store.crt /tmp/key > /etc/haproxy/store.pem && rm /tmp/key
         creates: /etc/haproxy/store.pem
 
+    - name: Install the S3 server
+      ansible.builtin.copy:
+        src: s3_server.py
+        dest: /srv/s3_server.py
+        mode: '0644'
+
+    - name: Write the bucket's name and keys
+      ansible.builtin.copy:
+        dest: /srv/s3.json
+        mode: '0644'
+        content: "{{ store_settings | to_json }}"
+
     - name: Write the S3 server's unit
       ansible.builtin.copy:
         dest: /etc/systemd/system/s3.service
@@ -25,7 +36,7 @@
         content: |
           [Service]
           Environment=S3_IGNORE_SUBDOMAIN_BUCKETNAME=true
-          ExecStart=/usr/bin/python3 -m moto.server --host 127.0.0.1 --port 5000
+          ExecStart=/usr/bin/python3 /srv/s3_server.py /srv/s3.json
           User=nobody
           # The server accumulates epoll descriptors, and reaches the default limit within one scenario.
           LimitNOFILE=16384
@@ -41,7 +52,7 @@
             timeout client 60s
             timeout server 60s
           listen s3
-            bind :8443 ssl crt /etc/haproxy/store.pem
+            bind :443,:8443 ssl crt /etc/haproxy/store.pem
             server moto 127.0.0.1:5000
 
     # The packaged unit needs mounts that lab containers may not create.
@@ -60,12 +71,12 @@
         daemon_reload: true
       loop: [s3, tls]
 
-    - name: Create the bucket
+    - name: Wait until the S3 server rejects a request without credentials
       ansible.builtin.uri:
-        url: http://127.0.0.1:5000/cistern
-        method: PUT
-      register: __bucket
-      until: __bucket.status == 200
+        url: http://127.0.0.1:5000/
+        status_code: 403
+      register: __anonymous
+      until: __anonymous.status == 403
       retries: 30
       delay: 1
 
