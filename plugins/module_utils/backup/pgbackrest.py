@@ -21,7 +21,7 @@ BINARY = "/usr/bin/pgbackrest"
 # Timeout of read-only queries to the repository.
 QUERY_TIMEOUT_SECONDS = 120
 # Error codes are also exit codes (src/build/error/error.yaml in pgBackRest).
-LOCKED = 50
+LOCKED, FILE_MISSING = 50, 55
 # Stanza status in `info`: 0 OK, 1 missing stanza, 2 no backup. Higher values are repository errors.
 NO_BACKUP = 2
 # By default, 2.60 neither restores a backup with a damaged page, which may be the only one, nor expires around it.
@@ -110,8 +110,8 @@ KNOWN_ERRORS = (
         ),
     ),
     (
-        r"checksum|unable to flush|cipher header missing|(threw|lz4|zst|bz2) error|unexpected eof|invalid JSON"
-        r"|protocol: unable to open missing",
+        r"(actual|invalid) checksum|unable to flush|cipher header missing|(threw|lz4|zst|bz2) error|invalid JSON"
+        r"|unexpected eof in compressed|protocol: unable to open missing",
         Damaged,
         Finding(
             "BACKUP_REPOSITORY_CORRUPT",
@@ -289,7 +289,8 @@ def classify_error(text: str, command: str, code: int = 0) -> BackupFailed:
     for pattern, kind, meaning in KNOWN_ERRORS:
         if re.search(pattern, searchable, re.IGNORECASE):
             return kind(Finding(meaning.code, f"{meaning.problem} (pgbackrest {command}: {detail})", meaning.remedy))
-    if re.search("unable to load info file", text):
+    # A command that tries each repository names the error's type instead of exiting with its code.
+    if "unable to load info file" in text and (code == FILE_MISSING or "[FileMissingError]" in text):
         return NoRepository(
             Finding(
                 "BACKUP_STANZA_MISSING",

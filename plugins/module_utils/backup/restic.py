@@ -22,10 +22,12 @@ BINARY = "/usr/bin/restic"
 # Timeout of read-only queries. restic itself retries an unreachable backend for 15 minutes.
 QUERY_TIMEOUT_SECONDS = 120
 LOCK_RETRY_SECONDS = 2
-# Errors of restic 0.14 and 0.18, for all backends. "Is there a repository?" follows any error, so it is not used.
+# restic 0.17 and later have exit codes for three errors. Earlier releases exit with 1, so the patterns below remain.
+EXIT_CODES = {10: "BACKUP_REPOSITORY_MISSING", 11: "BACKUP_REPOSITORY_LOCKED", 12: "BACKUP_WRONG_PASSWORD"}
+# The backends' errors for a missing file. "Is there a repository?" follows any error, so it is not used.
 ABSENT = re.compile(
-    r"repository does not exist: unable to open config file"
-    r"|unable to open config file.*(does not exist|no such file|not found|NoSuchBucket|\(404\))",
+    r"unable to open config file.*((file|key|bucket|blob|container|object|>) (does not exist|not found)"
+    r"|no such (file|object)|NoSuchBucket|[ (]404[):, ])",
     re.IGNORECASE,
 )
 # restic 0.18 does not create a missing bucket, and retries for 15 minutes.
@@ -33,7 +35,7 @@ NO_BUCKET = re.compile(r"bucket does not exist|NoSuchBucket", re.IGNORECASE)
 UNREACHABLE = re.compile(
     r"dial tcp|connection refused|connection reset|no such host|timed? ?out|ssh: |subprocess ssh", re.IGNORECASE
 )
-# S3's messages for a deleted key and a wrong secret. They resemble those for a missing and a corrupt repository.
+# S3's messages for a deleted key and a wrong secret. restic 0.18 retries them like a lost connection.
 REJECTED_KEY = re.compile(r"Access Key Id you provided does not exist|signature we calculated does not match")
 ACCESS_DENIED = Finding(
     "BACKUP_ACCESS_DENIED",
@@ -78,7 +80,8 @@ KNOWN_ERRORS = (
     (r"read-only file system|permission denied|403 Forbidden|Access Denied", NotReachable, ACCESS_DENIED),
     (r"no snapshot found|no matching ID", BackupFailed, Finding("BACKUP_NOT_FOUND", "the snapshot does not exist")),
     (
-        r"ciphertext verification failed|invalid data returned|does not match|hash mismatch|contains (\d+ )?errors",
+        r"ciphertext verification failed|invalid data returned|hash mismatch|contains (\d+ )?errors"
+        r"|\b(ID|hash|size) does not match",
         Damaged,
         Finding(
             "BACKUP_REPOSITORY_CORRUPT",
@@ -177,7 +180,7 @@ class Restic:
                 )
             ) from error
         if done.returncode and not (words[0] == "restore" and _has_only_ownership_errors(done.stderr)):
-            raise _classify_error(done.stderr, words[0])
+            raise _classify_error(done.stderr, words[0], done.returncode)
         return done.stdout
 
     def back_up(self, *arguments: str, cwd: str) -> str:
@@ -229,16 +232,17 @@ def _has_only_ownership_errors(text: str) -> bool:
     return count is not None and int(count[1]) == len(found) and all(OWNER.search(line) for line in found)
 
 
-def _classify_error(text: str, operation: str) -> BackupFailed:
+def _classify_error(text: str, operation: str, exit_code: int = 1) -> BackupFailed:
     """Return the exception for restic's error output, with an explanation if the error is known."""
     text = _decode_errors(text)
-    detail = _summarize_errors(text)
+    detail, known = _summarize_errors(text), EXIT_CODES.get(exit_code)
     if operation == "init" and re.search("already (exists|initialized)", detail):
         return AlreadyInitialized(Finding("BACKUP_RESTIC_FAILED", f"restic init failed: {detail}"))
     if REJECTED_KEY.search(text):
         return NotReachable(replace(ACCESS_DENIED, problem=f"{ACCESS_DENIED.problem} (restic {operation}: {detail})"))
     # Other lines may be an SSH server's banner, or errors that a retry has overcome.
-    if any(ABSENT.search(line) and not UNREACHABLE.search(line) for line in text.splitlines()):
+    is_absent = any(ABSENT.search(line) and not UNREACHABLE.search(line) for line in text.splitlines())
+    if known == "BACKUP_REPOSITORY_MISSING" or (is_absent and not known):
         return NoRepository(
             Finding(
                 "BACKUP_REPOSITORY_MISSING",
@@ -248,7 +252,7 @@ def _classify_error(text: str, operation: str) -> BackupFailed:
             )
         )
     for pattern, kind, meaning in KNOWN_ERRORS:
-        if re.search(pattern, text, re.IGNORECASE):
+        if meaning.code == known if known else re.search(pattern, text, re.IGNORECASE):
             return kind(Finding(meaning.code, f"{meaning.problem} (restic {operation}: {detail})", meaning.remedy))
     if UNREACHABLE.search(text) or "unable to open" in text:
         return NotReachable(

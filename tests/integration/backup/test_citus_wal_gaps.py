@@ -7,7 +7,7 @@ import shutil
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import metrics as job_metrics
-from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed, Damaged
 from ansible_collections.cistern.core.plugins.module_utils.doctor.citus import read_backups
 from ansible_collections.cistern.core.plugins.module_utils.doctor.spec import Repository
 from ansible_collections.cistern.core.plugins.module_utils.host import records
@@ -109,7 +109,6 @@ def restore_latest(cluster):
         node.start()
 
 
-@pytest.mark.smoke
 def test_restore_across_a_gap_is_refused_and_the_point_after_the_new_backup_has_all_data(cluster):
     coordinator, [worker] = cluster.coordinator, cluster.workers
     segment = write(cluster)
@@ -177,8 +176,7 @@ def test_no_node_expires_the_last_usable_point_for_an_unusable_one(cluster):
     assert list_points(cluster) == ["second", "first"]
 
 
-@pytest.mark.smoke
-@pytest.mark.parametrize("index", [0, 1], ids=["coordinator", "worker"])
+@pytest.mark.parametrize("index", [0, pytest.param(1, marks=pytest.mark.smoke)], ids=["coordinator", "worker"])
 def test_no_job_starts_a_repository_in_place_of_an_unmounted_one_and_no_wal_is_lost(cluster, index):
     node = cluster.nodes[index]
     metrics = node.directory / "backup.prom"
@@ -247,8 +245,9 @@ def test_backup_with_a_damaged_page_is_restored_and_expired_around(cluster):
         file.write(b"damage")
     worker.start()
     for _backup in range(3):
-        for node in cluster.nodes:
-            run_job(cluster, node, "full")
+        run_job(cluster, cluster.coordinator, "full")
+        with raises(Damaged, "BACKUP_PAGE_CHECKSUM_ERRORS"):
+            run_job(cluster, worker, "full")
         create_point(cluster)
     assert plan(cluster, "latest").nodes[worker.name].has_damaged_pages
     restore_latest(cluster)

@@ -2,11 +2,17 @@
 
 import contextlib
 import http.server
+import re
 import ssl
 import threading
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.backup.errors import NotReachable
+from ansible_collections.cistern.core.plugins.module_utils.backup.errors import (
+    BackupFailed,
+    Damaged,
+    NoRepository,
+    NotReachable,
+)
 from ansible_collections.cistern.core.plugins.module_utils.backup.pgbackrest import PgBackRest
 from ansible_collections.cistern.core.plugins.module_utils.backup.restic import Restic
 from certificates import Authority
@@ -20,6 +26,10 @@ ERRORS = {
     "AuthorizationHeaderMalformed": (400, "The authorization header that you provided is not valid."),
     "RequestTimeTooSkewed": (403, "The difference between the request time and the server's time is too large."),
     "SlowDown": (503, "Please reduce your request rate."),
+    # Cistern does not know these.
+    "NoSuchAccessPoint": (400, "The specified access point does not exist."),
+    "BadChecksum": (400, "The value of the header does not match the expected checksum."),
+    "closed connection": (0, ""),
 }
 
 
@@ -30,6 +40,9 @@ def serve(code, tls=None):
 
     class Handler(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
+
+        def handle(self):
+            return super().handle() if status else self.rfile.readline()
 
         def do_HEAD(self):
             self.send_response(status)
@@ -52,12 +65,29 @@ def serve(code, tls=None):
             server.shutdown()
 
 
-@pytest.mark.parametrize("code", ["InvalidAccessKeyId", "SignatureDoesNotMatch"])
-def test_restic_reports_rejected_credentials_as_such(code, tmp_path):
-    (tmp_path / "repository.password").write_text("password")
+@contextlib.contextmanager
+def open_restic(code, directory):
+    (directory / "repository.password").write_text("password")
     keys = {"AWS_ACCESS_KEY_ID": "backup", "AWS_SECRET_ACCESS_KEY": "secret"}
     with serve(code) as port:
-        restic = Restic(f"s3:http://127.0.0.1:{port}/bucket", keys, str(tmp_path), str(tmp_path))
+        yield Restic(f"s3:http://127.0.0.1:{port}/bucket", keys, str(directory), str(directory))
+
+
+@contextlib.contextmanager
+def open_pgbackrest(code, directory):
+    with serve(code, Authority.unknown().certificate_for(directory / "tls", address="127.0.0.1")) as port:
+        options = {"type": "s3", "path": "/citus", "storage-port": port, "storage-verify-tls": "n"}
+        options |= {"s3-endpoint": "127.0.0.1", "s3-uri-style": "path", "s3-bucket": "bucket", "s3-region": "eu"}
+        options |= {"s3-key": "backup", "s3-key-secret": "secret"}
+        lines = ["[global]", "io-timeout=1", "allow-root=y", f"lock-path={directory}", "log-level-file=off"]
+        lines += [f"repo1-{name}={value}" for name, value in options.items()]
+        (directory / "pgbackrest.conf").write_text("\n".join(lines))
+        yield PgBackRest(str(directory / "pgbackrest.conf"), "db1")
+
+
+@pytest.mark.parametrize("code", ["InvalidAccessKeyId", "SignatureDoesNotMatch"])
+def test_restic_reports_rejected_credentials_as_such(code, tmp_path):
+    with open_restic(code, tmp_path) as restic:
         for call in (lambda: restic.repository_exists(seconds=5), restic.create_repository):
             with raises(NotReachable, "BACKUP_ACCESS_DENIED"):
                 call()
@@ -74,11 +104,19 @@ def test_restic_reports_rejected_credentials_as_such(code, tmp_path):
     ],
 )
 def test_pgbackrest_error_names_the_cause(code, expected, tmp_path):
-    with serve(code, Authority.unknown().certificate_for(tmp_path / "tls", address="127.0.0.1")) as port:
-        options = {"type": "s3", "path": "/citus", "storage-port": port, "storage-verify-tls": "n"}
-        options |= {"s3-endpoint": "127.0.0.1", "s3-uri-style": "path", "s3-bucket": "bucket", "s3-region": "eu"}
-        options |= {"s3-key": "backup", "s3-key-secret": "secret"}
-        lines = [f"repo1-{name}={value}\n" for name, value in options.items()]
-        (config := tmp_path / "pgbackrest.conf").write_text("".join(["[global]\nio-timeout=1\nallow-root=y\n", *lines]))
-        with raises(NotReachable, expected):
-            PgBackRest(str(config), "db1").info()
+    with open_pgbackrest(code, tmp_path) as pgbackrest, raises(NotReachable, expected):
+        pgbackrest.info()
+
+
+@pytest.mark.parametrize("code", ["NoSuchAccessPoint", "BadChecksum", "closed connection"])
+def test_unknown_error_means_neither_a_missing_nor_a_corrupt_repository(code, tmp_path):
+    with open_restic(code, tmp_path) as restic, open_pgbackrest(code, tmp_path) as pgbackrest:
+        for call in (
+            lambda: restic.call("cat", "config", seconds=3),
+            pgbackrest.info,
+            lambda: pgbackrest.call("expire", "--repo1-retention-full=1"),
+        ):
+            with pytest.raises(BackupFailed) as raised:
+                call()
+            assert not isinstance(raised.value, (NoRepository, Damaged)), raised.value
+            assert re.search(f"{code}|{ERRORS[code][1]}", str(raised.value))
