@@ -7,6 +7,7 @@ import os
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import replace
 
+import prometheus_client  # noqa: F401 - the server's user may be unable to read this Python
 from ansible_collections.cistern.core.plugins.module_utils.backup.citus import (
     check,
     fetch,
