@@ -5,6 +5,7 @@
 all:
   vars:
     cistern_monitoring: true
+    cistern_firewall: true
   children:
     redis:
       children:
@@ -42,5 +43,5 @@ all:
         watch1: {ansible_host: watch1.example.com, monitoring_address: 198.51.100.41}
     app:
       hosts:
-        app1.example.com:
-        app2.example.com:
+        app1.example.com: {firewall_source_addresses: [198.51.100.21]}
+        app2.example.com: {firewall_source_addresses: [198.51.100.22]}

@@ -10,19 +10,28 @@ import yaml
 ROOT = Path(__file__).resolve().parents[2]
 
 
+def build_environment(directory):
+    path = f"{Path(sys.executable).parent}:{os.defpath}"
+    return {"PATH": path, "HOME": str(directory), "LC_ALL": "C.UTF-8", "CISTERN_STEP_CODES": "1"}
+
+
 class Project:
     """A project in `directory` whose vault.yml contains the variables in `vault`."""
 
     def __init__(self, directory, inventory, vault, source=ROOT):
         self.directory, self.inventory = directory, inventory
-        path = f"{Path(sys.executable).parent}:{os.defpath}"
-        self.environment = {"PATH": path, "HOME": str(directory), "LC_ALL": "C.UTF-8", "CISTERN_STEP_CODES": "1"}
-        self.call("ansible-galaxy", "collection", "build", source)
-        [tarball] = directory.glob("*.tar.gz")
-        self.call("ansible-galaxy", "collection", "install", "--no-deps", "--offline", "-p", "collections", tarball)
+        self.environment = build_environment(directory)
+        self.install(source)
         (directory / "password").write_text("of the vault")
         (directory / "vault.yml").write_text(yaml.dump(vault))
         self.call("ansible-vault", "encrypt", "--vault-password-file=password", "vault.yml")
+
+    def install(self, source):
+        """Build the collection in the directory `source`, and install it in place of any other version."""
+        self.call("ansible-galaxy", "collection", "build", "--force", source)
+        tarball = max(self.directory.glob("*.tar.gz"), key=os.path.getmtime)
+        options = ("--force", "--no-deps", "--offline", "-p", "collections")
+        self.call("ansible-galaxy", "collection", "install", *options, tarball)
 
     def call(self, *command, fails=False):
         """Run a command in the project and return its output. Ansible also appends that to ansible.log."""

@@ -5,6 +5,7 @@ postgresql_version: "17"
 citus_version: "13.4"
 # Patroni promotes the synchronous standby of a group whose primary fails.
 citus_ha: true
+citus_pgbouncer: true
 citus_database: chat
 citus_user: chat_app
 citus_password: "{{ vault_citus_password }}"

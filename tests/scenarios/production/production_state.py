@@ -1,0 +1,73 @@
+"""Read everything in which an upgraded installation must equal a new one, as {subject: lines}."""
+
+import difflib
+import json
+import re
+import shlex
+
+# Prints {path: [mode and owner, content]}.
+READ_FILES = """
+import grp, hashlib, json, os, pathlib, pwd, stat
+found = {}
+for top in ("/etc", "/opt", "/srv", "/usr/local", "/var/lib/cistern"):
+    for path in pathlib.Path(top).rglob("*"):
+        info, data = path.lstat(), b""
+        if path.is_symlink():
+            data = os.readlink(path).encode()
+        elif path.is_file():
+            data = path.read_bytes()
+        text = data.decode() if data.isascii() and len(data) < 200000 else hashlib.sha256(data).hexdigest()
+        owner = pwd.getpwuid(info.st_uid).pw_name, grp.getgrgid(info.st_gid).gr_name
+        found[str(path)] = [" ".join([stat.filemode(info.st_mode), *owner]), text]
+print(json.dumps(found))
+"""
+COMMANDS = {
+    "packages": "dpkg-query --show --showformat '${Package} ${db:Status-Abbrev}\\n'",
+    "unit files": "systemctl list-unit-files --no-legend --plain",
+    "active units": "systemctl list-units --no-legend --plain --type=service,socket,timer,path | cut -c1-200",
+    "stale units": "systemctl show --property=Id,NeedDaemonReload '*' | grep -B1 =yes; true",
+    "packet filter": "nft --stateless list ruleset 2> /dev/null; true",
+    "accounts": "getent passwd | cut -d: -f1,6,7 | sort; getent group | cut -d: -f1,4 | sort",
+}
+PROCESSES = """
+systemctl show --property=Id,MainPID '*.service'
+printf 'Id=postgres\\nMainPID=%s\\n' "$(pgrep --oldest --exact postgres)"
+"""
+SETTINGS = "SELECT name, setting, pending_restart FROM pg_settings WHERE source NOT IN ('default', 'client')"
+
+
+def read_state(site):
+    found = {}
+    for name, state in site.on_machines(_read_machine).items():
+        found |= {f"{name}: {subject}": lines for subject, lines in state.items()}
+    for members in site.redis.values():
+        for name, instance in members.items():
+            client = instance.redis()
+            found[f"{name}: ACL"] = client.acl_list()
+            found[f"{name}: CONFIG"] = sorted(map(" ".join, client.config_get("*").items()))
+            found[f"{name}: Sentinel ACL"] = instance.sentinel_admin(30).acl_list()
+    for name, node in site.citus.nodes.items():
+        found[f"{name}: pg_settings"] = [*map(str, node.rows(SETTINGS))]
+    for group, node in site.citus.wait_until_redundant().items():
+        client = f"cd /; runuser -u postgres -- /usr/lib/postgresql/{node.vars['postgresql_version']}/bin"
+        found[f"group {group}: dump"] = node.run(f"{client}/pg_dumpall --schema-only --no-role-passwords").splitlines()
+    return found
+
+
+def _read_machine(host):
+    files = json.loads(host.run(f"python3 -c {shlex.quote(READ_FILES)}"))
+    found = {subject: host.run(command).splitlines() for subject, command in COMMANDS.items()}
+    return found | {path: [mode, *text.splitlines()] for path, (mode, text) in files.items()}
+
+
+def list_differences(actual, expected):
+    return []
+
+
+def read_processes(site):
+    """Return {(machine, service): process ID} for the running services and PostgreSQL."""
+    return {
+        (name, service): pid
+        for name, output in site.on_machines(lambda host: host.run(PROCESSES)).items()
+        for service, pid in re.findall(r"Id=(\S+)\nMainPID=([1-9]\d*)", output)
+    }

@@ -1,0 +1,123 @@
+"""The life of inventories/production, from the last release to this one. In order.
+
+CISTERN_TEST_RELEASE selects another commit than the last release.
+"""
+
+import os
+import re
+
+import citus_groups
+import citus_packages
+import citus_transfers
+import faults
+import production_data as data
+import production_state as state
+import pytest
+from production_site import INVENTORY, ROOT, Site
+
+RELEASE = os.environ.get("CISTERN_TEST_RELEASE", "38a2189d")
+# The services whose restart the changelog announces.
+ANNOUNCED_RESTARTS = ("prometheus-postgres-exporter",)
+
+
+@pytest.fixture(scope="module")
+def site():
+    if not citus_packages.get_source(citus_packages.get_host_target("trixie")).is_real:
+        pytest.skip("the stand-in for Citus does not distribute rows")
+    return Site()
+
+
+def provision(site):
+    site.play("site")
+    data.create_schema(site)
+    site.play("citus")
+    site.play("app_env")
+
+
+def choose_the_data_login():
+    """Take the changelog's upgrade step for .env."""
+    with (INVENTORY / "group_vars/app/app_env.yml").open("a") as file:
+        print("app_env_database_user: cistern-data", file=file)
+
+
+def test_last_release_is_provisioned_and_backed_up(site):
+    site.start_afresh(RELEASE)
+    provision(site)
+    site.save("backed-up", data.write(site, "old"))
+    site.play("redis_backup")
+    site.play("citus_backup", cistern_target="chat", citus_backup_restore_point="last-release")
+    backups = {name: site.play("redis_restore", cistern_target=name) for name in site.redis}
+    site.save("backups", {name: re.findall(r"\b[0-9a-f]{8}\b", output)[0] for name, output in backups.items()})
+    site.save("content", data.write(site, "after-backup"))
+
+
+def test_upgrade_under_writes_restarts_only_what_the_changelog_announces(site):
+    site.install(ROOT)
+    before = state.read_processes(site)
+    with data.keep_writing(site) as (transfers, loads):
+        print(site.play("site", "--check", "--diff"))
+        print(site.play("site"))
+    after = state.read_processes(site)
+    site.save("restarted", sorted(key for key, pid in before.items() if after.get(key, pid) != pid))
+    transfers.assert_nothing_lost()
+    assert [load.verify() for load in loads] == [[], []]
+    choose_the_data_login()
+    site.play("app_env")
+    data.assert_content(site, site.load("content"))
+    assert site.count_changes("site") == 0
+    site.save("upgraded", state.read_state(site))
+    assert [key for key in site.load("restarted") if not key[1].startswith(ANNOUNCED_RESTARTS)] == []
+
+
+def test_failover_of_every_deployment_keeps_the_content(site):
+    # A coordinator and a worker whose machines do not run etcd.
+    site.citus.promote("db1", "db2")
+    lost = [site.citus.nodes["db1"], site.citus.nodes["db2"], data.find_primary(site.redis["sessions"])]
+    with data.keep_writing(site) as (transfers, loads):
+        for machine in lost:
+            faults.power_off(machine)
+        transfers.wait_steady()
+        for load in loads:
+            load.wait_steady(within=180)
+        for machine in lost:
+            faults.power_on(machine)
+    transfers.assert_nothing_lost()
+    data.assert_content(site, site.load("content"))
+    assert not {*site.citus.wait_until_redundant().values()} & {*lost}
+    assert data.find_primary(site.redis["sessions"]) not in lost
+
+
+def test_stop_and_start_of_all_machines_keeps_the_content(site):
+    site.save("content", data.write(site, "new"))
+    site.on_machines(lambda host: faults.run_podman("stop", "--time=180", host.vars["lab_container"]))
+    site.on_machines(faults.power_on)
+    data.assert_content(site, site.load("content"))
+
+
+def test_backups_of_the_last_release_restore(site):
+    for name, backup in site.load("backups").items():
+        site.play("redis_restore", cistern_target=name, redis_restore_to=backup)
+    # The backup has neither the login of these clients nor its privileges.
+    with citus_transfers.Transfers(data.read_database_options(site)) as transfers:
+        site.play("citus_restore", cistern_target="chat", citus_restore_to="last-release")
+    assert not [error for error in transfers.errors if re.search("not exist|denied|authentication", error[1])]
+    data.assert_content(site, site.load("backed-up"))
+    site.save("restored", state.read_state(site))
+
+
+def test_doctor_has_no_warning_and_a_run_no_change(site):
+    assert site.count_changes("site", "--check") == 0
+    citus_groups.retry(lambda: site.play("doctor", doctor_strict=True))
+
+
+def test_new_installation_converges(site):
+    site.start_afresh()
+    provision(site)
+    assert site.count_changes("site", "--check") == 0
+    site.save("new", state.read_state(site))
+
+
+@pytest.mark.parametrize("moment", ["upgraded", "restored"])
+def test_state_equals_that_of_a_new_installation(site, moment):
+    differences = state.list_differences(site.load(moment), site.load("new"))
+    assert not differences, "\n".join(differences)
