@@ -37,6 +37,11 @@ options:
         elements: str
         default: []
       absent: {description: Whether to stop and disable the unit., type: bool, default: false}
+      unordered_files:
+        description: Those of O(units[].files) in which another order of a line's words needs no restart.
+        type: list
+        elements: str
+        default: []
   remove_unlisted:
     description:
       - Path globs. Matching files that are not in O(files) are removed, and their units are stopped.

@@ -29,6 +29,7 @@ from example_passwords import VAULT_PASSWORD
 ROOT = Path(__file__).resolve().parents[2]
 VAULT_SECRETS = [("default", VaultSecret(VAULT_PASSWORD.encode()))]
 SUITES = ("", "bullseye", "bookworm", "trixie", "jammy", "noble", "resolute")
+RUN_OPTIONS = {"ansible_run_tags": ["all"], "ansible_skip_tags": [], "ansible_check_mode": False}
 LAB_ADDRESS = re.compile(r"\b10\.213\.\d+\.\d+")
 
 
@@ -40,8 +41,7 @@ def find_validation_errors(loader: DataLoader, inventory: InventoryManager, mana
         return
     hosts = inventory.get_hosts(pattern)
     play = Play.load({"hosts": pattern}, manager, loader)
-    options = {"ansible_run_tags": ["all"], "ansible_skip_tags": [], "ansible_check_mode": False}
-    variables = manager.get_vars(play=play, host=hosts[0]) | options
+    variables = manager.get_vars(play=play, host=hosts[0]) | RUN_OPTIONS
     templar = Templar(loader, variables)
     lookup = lookup_loader.get("cistern.core.spec", loader=loader, templar=templar)
     [has] = lookup.run(["preflight.groups"], variables)

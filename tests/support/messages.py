@@ -3,11 +3,13 @@
 import contextlib
 import json
 import re
+from typing import TypeVar
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 
+T = TypeVar("T")
 CODE = re.compile(r"\[([A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)\] ?")
 # A task's result in the output of Ansible's default callback, on one line or indented.
 RESULT = re.compile(r'(?<= => )\{(?:".*\}$|\n(?: .*\n)*\})', re.MULTILINE)
@@ -61,6 +63,15 @@ def _build_value_pattern(value):
 def parse_expected_messages(entries):
     """Return a Message for each entry of a case file. An entry is CODE or [CODE, value, ...]."""
     return [Message(entry) if isinstance(entry, str) else Message(*entry) for entry in entries or []]
+
+
+def sort_as_expected(messages: list[T], entries: list[object] | None) -> list[T]:
+    """Return messages in the order of a case file's entries, followed by those that match no entry."""
+    remaining, found = list(messages), []
+    for expected in parse_expected_messages(entries):
+        if expected in remaining:
+            found.append(remaining.pop(remaining.index(expected)))
+    return found + remaining
 
 
 def decode_results(output: str) -> str:

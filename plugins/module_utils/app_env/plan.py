@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import json
+import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
@@ -14,6 +17,10 @@ from ..host.quoting import quote_shell
 from ..host.safety import Risk
 from . import database_login, edit, urls
 from .spec import MARKER, EnvSpec, EnvState
+
+# Like the database URLs, these keys may list servers, which a client tries in turn.
+_SERVER_KEYS = ("REDIS_URL", "REDIS_SENTINELS", "REDIS_REPLICAS", "REDIS_CLUSTER_NODES")
+_LIST = re.compile(r"[^/@=&'\"]+")
 
 
 @dataclass(frozen=True)
@@ -74,13 +81,34 @@ def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
         diff.append(_build_diff(env, have, change))
     return Plan(
         writes=migration + others + [env] * bool(differences),
-        needs_restart=bool(others or differences),
+        needs_restart=any(_affects_application(spec, file, state) for file in [*others, env]),
         originals=originals,
         steps=steps,
         warnings=[each.as_warning() for each in (*warnings, *_list_warnings(env, state, change))],
         diff=diff,
         own_logins=[key for key in spec.omitted if key in change.kept],
     )
+
+
+def _affects_application(spec: EnvSpec, want: File, state: EnvState) -> bool:
+    """Whether a file differs in more than its comments and the order of its keys and servers."""
+    have = state.files[want.path]
+    differences = files.list_differences(want, have)
+    if not have or differences != ["content"]:
+        return bool(differences)
+    if want.path == state.path:
+        return _read_unordered_values(spec, want.text or "") != _read_unordered_values(spec, have.text or "")
+    with contextlib.suppress(ValueError, RecursionError):
+        return json.loads(want.text or "") != json.loads(have.text or "")
+    return True
+
+
+def _read_unordered_values(spec: EnvSpec, text: str) -> dict[str, str]:
+    keys = [*_SERVER_KEYS, *(spec.database_login.keys if spec.database_login else ())]
+    return {
+        key: _LIST.sub(lambda found: ",".join(sorted(found[0].split(","))), value) if key in keys else value
+        for key, value in edit.read_values(text).items()
+    }
 
 
 def _find_database_changes(spec: EnvSpec, text: str, change: edit.Edit) -> Iterator[Risk]:

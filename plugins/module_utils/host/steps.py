@@ -69,12 +69,14 @@ class WriteFile(Step[object, object, object]):
 
     code, hazard = "FILE_WRITE", HARMLESS
     file: files.File
+    # The modification time to preserve.
+    modified: float | None = None
 
     def describe(self) -> str:
         return f"write {self.file.path}"
 
     def apply(self, target: object) -> None:
-        files.write_managed_file(self.file)
+        files.write_managed_file(self.file, self.modified)
 
 
 @dataclass(frozen=True)

@@ -41,7 +41,8 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
     cleanups = _select_cleanups(state, changed)
     steps += [StopUnit(name) for name in _select_units_to_stop(spec, state, obsolete) if name not in cleanups]
     steps += map(RunCleanup, cleanups)
-    steps += [RemoveFile(file) if file.absent else WriteFile(file) for file in changed]
+    kept = _find_mtimes_to_keep(spec, state, changed)
+    steps += [RemoveFile(file) if file.absent else WriteFile(file, kept.get(file.path)) for file in changed]
     steps += [RemoveUnlistedFile(path) for path in obsolete if path not in unmanaged]
     if {*spec.users} - {*state.users} or any(path.startswith(USERS) for path in paths):
         steps.append(CreateUsers())
@@ -51,8 +52,23 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
         steps.append(ReloadSystemd())
     steps += map(ClearFailure, state.failed_leftovers)
     # Removing a file counts as a change to its directory.
-    paths += [os.path.dirname(path) for path in obsolete]
+    paths = [path for path in paths if path not in kept] + [os.path.dirname(path) for path in obsolete]
     return steps + [step for unit in spec.units if not unit.absent for step in _plan_unit(unit, state, paths)]
+
+
+def _find_mtimes_to_keep(spec: UnitsSpec, state: UnitsState, changed: list[files.File]) -> dict[str, float]:
+    """Return {path: modification time} for the unordered files in which only the order of words changes."""
+
+    def sort_words(text: str | None) -> list[list[str]]:
+        return [sorted(line.split()) for line in (text or "").splitlines()]
+
+    unordered = {path for unit in spec.units for path in unit.unordered_files}
+    return {
+        file.path: found.mtime
+        for file in changed
+        if file.path in unordered and (found := state.files[file.path])
+        if sort_words(file.text) == sort_words(found.text)
+    }
 
 
 def _select_units_to_stop(spec: UnitsSpec, state: UnitsState, obsolete: list[str]) -> list[str]:

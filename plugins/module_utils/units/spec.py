@@ -27,6 +27,8 @@ class Unit:
     # Verifies the unit's effect. If it fails, the unit is reloaded.
     check_command: list[str] = field(default_factory=list)
     absent: bool = False
+    # Those of `files` in which another order of a line's words needs no restart.
+    unordered_files: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

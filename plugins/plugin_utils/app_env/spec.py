@@ -116,7 +116,7 @@ def read_entries(variables: HostVariables) -> tuple[Variables, dict[str, Finding
         raise InvalidVariables(Finding("VAR_WRONG_TYPE", problem, subject=locate("app_env", value)))
     values: dict[str, object] = {}
     errors = {}
-    for key, value in raw.items():
+    for key, value in sorted(raw.items(), key=lambda item: str(item[0])):
         try:
             values |= variables.evaluate({key: value})
         except AnsibleError as error:

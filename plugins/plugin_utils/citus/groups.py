@@ -29,7 +29,7 @@ def select_primaries(nodes: Iterable[Member], reports: Reports) -> list[Member]:
 
     Each result's `state` is "absent" only if the whole group is being removed. If no inspected node of a group runs as
     a primary, the first of these is returned instead: a node of a Patroni-managed group that --limit excludes, the node
-    that holds the data, or the group's first node.
+    that holds the data, or the node that the inventory lists first.
     """
     return [_select_primary(members, _collect_members(members, reports)) for members in split_into_groups(nodes)]
 
@@ -41,7 +41,7 @@ def _collect_members(members: Iterable[Member], reports: Reports) -> dict[str, G
 def _select_primary(members: Sequence[Member], found: Mapping[str, GroupMember]) -> Member:
     is_group_managed = any(member.is_managed for member in found.values())
 
-    def rank(node: Member) -> tuple[bool, ...]:
+    def rank(node: Member) -> tuple[int, ...]:
         member = found.get(node.host, GroupMember())
         return (
             member.is_managed and member.role == "primary",
@@ -50,6 +50,7 @@ def _select_primary(members: Sequence[Member], found: Mapping[str, GroupMember])
             member.has_databases and not member.has_standby_signal,
             bool(member.system_id),
             node.is_present,
+            -node.position,
         )
 
     is_staying = any(node.is_present for node in members)

@@ -54,6 +54,8 @@ class Member:
     is_coordinator: bool
     # A primary and its standbys have the same number. None without citus_ha.
     group: int | None
+    # The member of a new group with the lowest value becomes its primary.
+    position: int = field(default=0, compare=False, kw_only=True)
 
     @property
     def is_present(self) -> bool:
@@ -193,7 +195,7 @@ class Node(Member):
 
     @property
     def member(self) -> Member:
-        return Member(self.host, self.address, self.port, self.state, self.is_coordinator, self.group)
+        return Member(**{each.name: getattr(self, each.name) for each in dataclasses.fields(Member)})
 
     @property
     def has_ha(self) -> bool:
@@ -414,6 +416,7 @@ def read_node(variables: HostVariables) -> Node:
         state=get("citus_node_state"),
         is_coordinator=is_coordinator,
         group=get("citus_group") if has_ha else None,
+        position=inventory.get_position("citus_coordinator" if is_coordinator else "citus", host),
         machine=machine,
         postgresql_version=postgresql,
         postgresql_package_source=get("postgresql_package_source"),

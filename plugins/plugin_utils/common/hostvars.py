@@ -1,6 +1,7 @@
 """The variables of all hosts, from every source, in Ansible's order of precedence.
 
 Validation and the roles' models both read variables through this module, so the validated values are the applied ones.
+Hosts and dictionary keys are sorted here, so that their order in the inventory changes no file.
 """
 
 from __future__ import annotations
@@ -8,6 +9,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import functools
+import re
 from collections.abc import Callable, Collection, Iterator, Mapping
 from pathlib import Path
 from typing import TypeVar
@@ -58,6 +60,18 @@ def _mark_templates_as_trusted(value: object) -> object:
     if isinstance(value, list):
         return [_mark_templates_as_trusted(item) for item in value]
     return ansible_compat.trust_as_template(value) if isinstance(value, str) and "{{" in value else value
+
+
+def _split_numbers(name: str) -> tuple[list[int | str], str]:
+    """Return a sort key with which db2 precedes db10."""
+    return [int(part) if index % 2 else part for index, part in enumerate(re.split(r"([0-9]+)", name))], name
+
+
+def _sort_keys(value: Unchecked) -> Unchecked:
+    """Return a value in which the keys of every dictionary are sorted. Lists keep their order."""
+    if isinstance(value, dict):
+        return {key: _sort_keys(value[key]) for key in sorted(value, key=str)}
+    return [_sort_keys(item) for item in value] if isinstance(value, list) else value
 
 
 # Loaded on import: Ansible imports action plugins once, before it forks a worker per task and host.
@@ -123,7 +137,7 @@ class Inventory(Mapping[str, "HostVariables"]):
 
     @functools.cached_property
     def groups(self) -> dict[str, list[str]]:
-        """The hosts of each inventory group that Cistern uses, as {group: hosts}.
+        """The hosts of each inventory group that Cistern uses, as {group: hosts}, sorted by name.
 
         The keys are "all" and Cistern's standard group names, such as "redis". The variable cistern_groups can map a
         standard name to another inventory group. The "monitoring" group is empty unless cistern_monitoring is true.
@@ -131,6 +145,18 @@ class Inventory(Mapping[str, "HostVariables"]):
 
         Raises AnsibleError if cistern_groups has an unknown key or names a group that does not exist.
         """
+        return {key: sorted(hosts, key=_split_numbers) for key, hosts in self._listed_groups.items()}
+
+    def get_position(self, group: str, host: str) -> int:
+        """Return a host's place in the inventory's own order of a group. A host outside the group comes last.
+
+        Use it only where the documentation gives that order a meaning, as for the primary of a new deployment.
+        """
+        hosts = self._listed_groups[group]
+        return hosts.index(host) if host in hosts else len(hosts)
+
+    @functools.cached_property
+    def _listed_groups(self) -> dict[str, list[str]]:
         current = self.source.current
         names = self[current["inventory_hostname"]].get("cistern_groups") or {}
         _check_group_names(names, current["groups"])
@@ -281,7 +307,7 @@ class HostVariables(Mapping[str, Unchecked]):
             raw = self._raw[variable] if variable in self._raw else DEFAULTS[variable]
             is_final = raw is self.inventory.source.get_registered_variables(self.name).get(variable)
             is_plain = raw is None or isinstance(raw, (int, float)) or (isinstance(raw, str) and "{" not in raw)
-            self._values[variable] = raw if is_final or is_plain else self.evaluate(raw)
+            self._values[variable] = raw if is_final or is_plain else _sort_keys(self.evaluate(raw))
         return self._values[variable]
 
     def __contains__(self, variable: object) -> bool:

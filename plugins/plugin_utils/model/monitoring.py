@@ -329,7 +329,7 @@ class Monitoring(Model):
         )
         # The exporter reads its credentials only at startup.
         credentials = [REDIS_PASSWORD, "/etc/ssl/cistern-redis/*/ca.crt", "/etc/ssl/cistern-redis/*/client.crt"]
-        unit = dataclasses.replace(unit, files=[*unit.files, *credentials])
+        unit = dataclasses.replace(unit, files=[*unit.files, *credentials], unordered_files=[drop_in.path])
         return [_build_static_file_spec(REDIS_WRAPPER, "0755"), drop_in], [unit]
 
     def _describe_postgres_exporter(self) -> Component:

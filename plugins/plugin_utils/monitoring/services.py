@@ -18,6 +18,7 @@ from .spec import (
     Spec,
     group_by_machine,
     list_redis_uris,
+    sort_as_listed,
 )
 
 REDIS_PASSWORD = Prerequisite("/etc/cistern/cistern-exporter.password", "cistern.core.redis with monitoring enabled")
@@ -107,7 +108,7 @@ def assign_services_to_hosts(hosts: Sequence[Host], playing: Collection[str]) ->
     for members in group_by_machine(hosts):
         candidates = [host for host in members if host.runs_prometheus] or members
         owner = next((host.name for host in candidates if host.name in playing), None)
-        uris = list_redis_uris(members)
+        uris, listed = list_redis_uris(members), sort_as_listed(members)
         for host in members:
             found[host.name] = MachineServices(
                 is_owner=host.name == owner,
@@ -115,8 +116,8 @@ def assign_services_to_hosts(hosts: Sequence[Host], playing: Collection[str]) ->
                 runs_prometheus=any(each.runs_prometheus for each in members),
                 redis=uris,
                 redis_hosts=sorted({str(urlsplit(uri).hostname) for uri in uris} - {*LOOPBACK}),
-                client_certificate=next((each.client_certificate for each in members if each.client_certificate), ""),
-                postgresql=next((each.node for each in members if each.node), None),
+                client_certificate=next((each.client_certificate for each in listed if each.client_certificate), ""),
+                postgresql=next((each.node for each in listed if each.node), None),
                 listen=_list_listeners(host),
             )
     return found
@@ -153,12 +154,12 @@ def build_scrape_targets(hosts: Sequence[Host]) -> dict[str, list[ScrapeTarget]]
     """Return the targets of each job that has any."""
     node, redis, sentinel, postgresql = [], [], [], []
     for members in group_by_machine(hosts):
-        # A machine is labelled with the name of its first inventory host.
+        # A machine is labelled with the first name among its inventory hosts.
         node.append(_build_target(members[0], _list_listeners(members[0]).node, {}))
         redis += [_build_redis_target(host, host.instance.uri) for host in members if host.instance]
         sentinel += [_build_redis_target(host, host.sentinel) for host in members if host.sentinel]
         # The exporter scrapes only one server per machine.
-        postgresql += [_build_postgresql_target(host, host.node) for host in members if host.node][:1]
+        postgresql += [_build_postgresql_target(host, host.node) for host in sort_as_listed(members) if host.node][:1]
     jobs = {"node": node, "redis": redis, "sentinel": sentinel, "postgresql": postgresql}
     jobs["patroni"] = [
         _build_target(host, host.node.patroni, {"deployment": "citus", "citus_group": str(host.node.group)})

@@ -145,6 +145,8 @@ class Host:
     node: PostgresqlTarget | None = None
     # The path of the Redis exporter's client certificate and key without their extensions, or "".
     client_certificate: str = ""
+    # An exporter has one client certificate or PostgreSQL server: that of the machine's host with the lowest value.
+    position: tuple[int, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -222,6 +224,7 @@ def read_spec(inventory: Inventory) -> Spec:
             sentinel=_format_uri(redis.sentinels[name], monitored[0]) if is_sentinel_scraped else "",
             node=_describe_node(nodes[name]) if name in nodes and nodes[name].is_present else None,
             client_certificate=certificates.find_client_certificate(name, deployments),
+            position=tuple(inventory.get_position(group, name) for group in ("redis", "redis_sentinel", "citus")),
         )
     return Spec(
         hosts=list(hosts.values()),
@@ -330,11 +333,15 @@ def _describe_deployment(deployment: DeploymentSpec, are_sentinels_scraped: bool
 
 
 def group_by_machine(hosts: Iterable[Host]) -> list[list[Host]]:
-    """Return the inventory hosts of each machine, in the order of the inventory."""
+    """Return the inventory hosts of each machine."""
     found: dict[Machine, list[Host]] = {}
     for host in hosts:
         found.setdefault(host.machine, []).append(host)
     return list(found.values())
+
+
+def sort_as_listed(members: Iterable[Host]) -> list[Host]:
+    return sorted(members, key=lambda host: host.position)
 
 
 def list_redis_uris(members: Sequence[Host]) -> list[str]:

@@ -9,7 +9,7 @@ from collections.abc import Collection, Iterator, Sequence
 from ...module_utils.host.findings import Finding
 from ..common import role_files, validation
 from ..common.hostvars import HostVariables
-from .spec import THRESHOLDS, Host, group_by_machine, list_machine_exporters, list_redis_uris
+from .spec import THRESHOLDS, Host, group_by_machine, list_machine_exporters, list_redis_uris, sort_as_listed
 
 # Prometheus syntax for durations and sizes.
 RUNBOOK_URL = r"https?://(?:[^\s{}]|\{alert\})+"
@@ -164,5 +164,5 @@ def list_warnings(hosts: Sequence[Host], playing: Collection[str]) -> list[Findi
             "MONITORING_POSTGRESQL_NOT_SCRAPED",
             "this PostgreSQL server is not monitored; the exporter scrapes only one server per machine",
         )
-        found += [unscraped.about(host.name) for host in members if host.node][1:]
+        found += [unscraped.about(host.name) for host in sort_as_listed(members) if host.node][1:]
     return [each.as_warning() for each in found]

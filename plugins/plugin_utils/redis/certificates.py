@@ -7,7 +7,7 @@ from ...module_utils.host.files import File
 from ...module_utils.redis import tls
 from ..common import certificates, client_cas, external_certificates
 from ..common.certificates import Authority
-from .deployments import Deployment, Deployments
+from .deployments import Deployment, Deployments, sort_for_sentinel
 from .tls import Observed, get_instance_report
 
 # A run renews a certificate that expires within this many days.
@@ -77,7 +77,7 @@ def find_client_certificate(host: str, deployments: Deployments) -> str:
 
     A host may have one certificate for its Redis instance and one for its Sentinel. The instance's is preferred.
     """
-    with_tls = [each for each in deployments.values() if each.has_tls]
+    with_tls = [each for each in sort_for_sentinel(deployments.values()) if each.has_tls]
     of_instance = [each for each in with_tls if host in each.instance_hosts]
     of_sentinel = [each for each in with_tls if host in each.sentinel_hosts]
     for here in (of_instance, of_sentinel):

@@ -28,6 +28,8 @@ class Deployment(topology.Deployment):
     """
 
     initial_primary: str
+    # Its place in the inventory's own order; see sort_for_sentinel().
+    position: int = 0
     quorum: int = 0
     # The value of tls-auth-clients.
     clients: str = "no"
@@ -141,6 +143,7 @@ def _describe(spec: DeploymentSpec, level: str, clients: str) -> Deployment:
         tls=level,
         initial=next((node.endpoint for node in nodes if node.host == spec.initial_primary), None),
         initial_primary=spec.initial_primary,
+        position=min(each.position for each in spec.instances),
         quorum=spec.quorum,
         clients=clients,
     )
@@ -203,12 +206,17 @@ def select_linked(deployments: Deployments) -> dict[str, Deployment]:
     return {name: each for name, each in deployments.items() if each.traits.linked}
 
 
+def sort_for_sentinel(deployments: Iterable[Deployment]) -> list[Deployment]:
+    """Put those with TLS in the inventory's own order. A Sentinel's certificates are in the directory of the first."""
+    return sorted(deployments, key=lambda each: each.position if each.has_tls else 0)
+
+
 def list_sentinels(deployments: Deployments) -> dict[str, SentinelNode]:
     """Return the Sentinels by host."""
     found: dict[str, SentinelNode] = {}
-    for name, deployment in deployments.items():
+    for deployment in sort_for_sentinel(deployments.values()):
         for each in deployment.sentinels:
-            found.setdefault(each.host, SentinelNode(each.address, each.port, [])).deployments.append(name)
+            found.setdefault(each.host, SentinelNode(each.address, each.port, [])).deployments.append(deployment.name)
     return found
 
 

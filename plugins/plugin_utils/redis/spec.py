@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import os.path
 import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
@@ -38,6 +39,8 @@ LAYERS = ("redis_config", "redis_group_config", "redis_host_config")
 BUS_PORT_OFFSET = 10000
 # The values of redis_tls.
 OFF, BOTH, REQUIRED = "off", "both", "required"
+# These belong to a deployment, and not to the Sentinel that monitors it.
+_MONITOR_VARIABLES = ("redis_sentinel_master_name", "redis_sentinel_quorum", "redis_sentinel_config")
 VERSION_PATTERN = r"\d+\.\d+(\.\d+)?"
 
 
@@ -308,6 +311,10 @@ class Instance(Host):
     ca_passphrase = _variable("redis_ca_passphrase", str)
 
     @property
+    def position(self) -> int:
+        return self.variables.inventory.get_position("redis", self.name)
+
+    @property
     def backup_state_dir(self) -> str:
         return f"/var/lib/cistern/redis-backup/{self.service_name}"
 
@@ -335,6 +342,11 @@ class Instance(Host):
     @property
     def authority(self) -> Authority:
         return Authority(self.ca_dir, self.ca_certificate, self.ca_key, self.ca_passphrase)
+
+    @property
+    def may_have_certificates(self) -> bool:
+        """True also after redis_tls was turned off, which takes several runs."""
+        return self.tls != OFF or bool(self.ca_certificate) or os.path.isdir(os.path.expanduser(self.ca_dir))
 
     @property
     def has_certificate_authentication(self) -> bool:
@@ -462,10 +474,18 @@ class Sentinel(Host):
     def conf_path(self) -> str:
         return self.flavor.sentinel_conf
 
+    @property
+    def settings(self) -> list[object]:
+        """The values that must be equal for two hosts of a machine to describe the same Sentinel."""
+        names = [name for name in OPTIONS if name.startswith("redis_sentinel_") and name not in _MONITOR_VARIABLES]
+        values = [self.variables.get_valid(name, OPTIONS[name]) for name in names]
+        is_scraped = self.variables.get_optional_boolean("monitoring_scrape_sentinels")
+        return [*values, self.given_address, self._announces_ip, self.restart_policy, is_scraped]
+
 
 @dataclass(frozen=True)
 class DeploymentSpec:
-    """The instances of one deployment, in the order of the inventory, and the Sentinels that monitor it."""
+    """The instances of one deployment, sorted by name, and the Sentinels that monitor it."""
 
     name: str
     instances: list[Instance]
@@ -492,7 +512,7 @@ class DeploymentSpec:
     @property
     def initial_primary(self) -> str:
         """The host that is the primary when the deployment is created."""
-        return self.first.initial_primary or self.first.name
+        return self.first.initial_primary or min(self.instances, key=lambda each: each.position).name
 
     @property
     def instance_hosts(self) -> list[str]:
@@ -559,10 +579,8 @@ class Spec:
 
         If no host in the group monitors a deployment, each machine of that deployment runs a Sentinel for it.
         """
-        owners: dict[Machine, Sentinel] = {}
-        for instance in self.instances.values():
-            if instance.mode.has_sentinels and instance.machine not in owners:
-                owners[instance.machine] = self.sentinel_group.get(instance.name) or Sentinel(instance.variables)
+        sharing = group_by_machine(each for each in self.instances.values() if each.mode.has_sentinels)
+        owners = {machine: self._select_sentinel(instances) for machine, instances in sharing.items()}
         machines = {name: dict.fromkeys(each.machine for each in members) for name, members in monitored.items()}
         local: dict[Machine, list[str]] = {}
         for name in monitored:
@@ -576,6 +594,19 @@ class Spec:
             name: dedicated.get(name) or [owners[machine] for machine in machines[name] if machine in owners]
             for name in monitored
         }
+
+    def _select_sentinel(self, instances: list[Instance]) -> Sentinel:
+        """Return the Sentinel of one machine's instances.
+
+        It belongs to the first host by name, unless the choice affects the server: then to the first one listed. That
+        is so if their variables disagree, and with TLS, because proxies verify the host's name in the certificate.
+        """
+        found = {each.name: self.sentinel_group.get(each.name) or Sentinel(each.variables) for each in instances}
+        listed = found[min(instances, key=lambda each: each.position).name]
+        first = found[instances[0].name]
+        if first is listed or any(each.may_have_certificates for each in instances):
+            return listed
+        return first if all(each.settings == listed.settings for each in found.values()) else listed
 
 
 def group_by_machine(hosts: Iterable[H]) -> dict[Machine, list[H]]:

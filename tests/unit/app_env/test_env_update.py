@@ -359,3 +359,32 @@ def test_reports_a_proxy_that_the_inventory_does_not_declare(tmp_path):
     write(tmp_path / "citus.service", "")
     write(tmp_path / ".env", "")
     assert extract_codes(run(tmp_path / ".env", undeclared_proxies=units)["warnings"]) == ["PROXY_UNDECLARED"]
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "restarts"),
+    [
+        ("B=1\nA=2", "A=2\nB=1", False),
+        ("REDIS_URL=redis+sentinel://:pw@b:1,a:1/cache", "REDIS_URL=redis+sentinel://:pw@a:1,b:1/cache", False),
+        ("REDIS_SENTINELS='[::2]:1,[::1]:1'", "REDIS_SENTINELS='[::1]:1,[::2]:1'", False),
+        ("URL='postgresql:///db?host=b,a&port=1,1'", "URL='postgresql:///db?host=a,b&port=1,1'", False),
+        ("REDIS_SENTINELS=b:1,a:1", "REDIS_SENTINELS=a:1,c:1", True),
+        ("REDIS_PASSWORD=b,a", "REDIS_PASSWORD=a,b", True),
+        ("LANGUAGES=en,de", "LANGUAGES=de,en", True),
+    ],
+)
+def test_new_order_of_keys_or_servers_needs_no_restart(tmp_path: Path, before: str, after: str, restarts: bool) -> None:
+    login = {"keys": ["URL"], "owner_roles": ["a"], "data_roles": ["b"], "is_default": False, "is_missing": False}
+    options = {"path": str(tmp_path / ".env"), "files": [], "database_login": {**login, "migration_files": []}}
+    run_module("env_file", {**options, "assignments": before})
+    result = run_module("env_file", {**options, "assignments": after})
+    assert (result["changed"], result["needs_restart"]) == (True, restarts)
+
+
+@pytest.mark.parametrize(("after", "restarts"), [({"a": 1, "b": 2}, False), ({"a": 2, "b": 1}, True)])
+def test_new_order_in_the_cache_policy_needs_no_restart(tmp_path: Path, after: dict[str, int], restarts: bool) -> None:
+    for families in ({"b": 2, "a": 1}, after):
+        policy = {"path": str(tmp_path / "cache-policy.json"), "owner": "", "group": "", "mode": "0640"}
+        policy["content"] = json.dumps({"_": MARKER, "families": families})
+        result = run_module("env_file", {"path": str(tmp_path / ".env"), "assignments": OURS, "files": [policy]})
+    assert (result["changed"], result["needs_restart"]) == (True, restarts)

@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.cache import spec, va
 from ansible_collections.cistern.core.plugins.plugin_utils.cache.spec import SourceDatabase
 from ansible_collections.cistern.core.plugins.plugin_utils.model import cache as model
 from case_files import Cases
-from messages import extract_codes, parse_expected_messages
+from messages import extract_codes, parse_expected_messages, sort_as_expected
 
 ROOT = Path(__file__).resolve().parents[3]
 CASES = Cases("cache/policy", "says", "hosts", "origins", "cluster", "families", "errors")
@@ -43,6 +43,7 @@ def check(case):
 def test_cache_policy_validation_reports_the_expected_errors(case_name):
     case = CASES.read(case_name)
     policy, errors = check(case)
+    errors = sort_as_expected(errors, case.get("errors"))
     assert errors == parse_expected_messages(case.get("errors"))
     assert all(error.endswith(f"[{', '.join(case.get('hosts', ['a']))}]") for error in errors)
     for name, family in case.get("families", {}).items():

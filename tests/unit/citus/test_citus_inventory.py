@@ -17,7 +17,7 @@ from ansible.template import trust_as_template
 from ansible_collections.cistern.core.plugins.module_utils.citus.inspection.spec import NodeDrift
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import backup, inventory, settings, spec, variables
 from case_files import Cases
-from messages import Message, extract_codes, parse_expected_messages
+from messages import Message, extract_codes, parse_expected_messages, sort_as_expected
 from sampling import each_combination
 
 HOST = ("says", "machine", "origins", "broken", "lacks")
@@ -59,6 +59,8 @@ def test_citus_inventory_validation_reports_the_expected_errors_and_warnings(cas
     findings = inventory.validate_inventory(cluster)
     errors = [str(each) for each in findings if each.is_critical]
     warnings = [str(each) for each in findings if not each.is_critical]
+    errors = sort_as_expected(errors, case.get("errors"))
+    warnings = sort_as_expected(warnings, case.get("warnings"))
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
     # A message that applies to all nodes must not list hosts.

@@ -15,7 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.monitoring.spec impor
 from case_files import Cases
 from deep_merge import deep_merge
 from local_role import resolve_host_variables
-from messages import Message, parse_expected_messages
+from messages import Message, parse_expected_messages, sort_as_expected
 
 CASES = Cases("monitoring/inventory", "all", "hosts", "errors", "hidden")
 REDIS = RedisTarget("redis1", "cache", "redis://127.0.0.1:6379", max_clients=10000, snapshots=1)
@@ -53,6 +53,7 @@ def build_scrape_targets(all_hosts):
 def test_monitoring_validation_reports_the_expected_errors(case_name):
     case = CASES.read(case_name)
     errors = validate(hosts(case))
+    errors = sort_as_expected(errors, case.get("errors"))
     assert errors == parse_expected_messages(case["errors"])
     for word in case.get("hidden", []):
         assert word not in " ".join(errors)

@@ -21,7 +21,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.deployments imp
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import OPTIONS, Spec
 from case_files import Cases
 from local_role import resolve_host_variables
-from messages import Message, parse_expected_messages
+from messages import Message, parse_expected_messages, sort_as_expected
 from redis_specs import USUAL, build_observation, validate
 from sampling import each_combination
 
@@ -82,6 +82,8 @@ def passwords_in(value, key=""):
 def test_redis_inventory_validation_reports_the_expected_errors_and_warnings(case_name):
     case = CASES.read(case_name)
     errors, warnings = validate_case(case)
+    errors = sort_as_expected(errors, case.get("errors"))
+    warnings = sort_as_expected(warnings, case.get("warnings"))
     assert errors == parse_expected_messages(case.get("errors"))
     assert warnings == parse_expected_messages(case.get("warnings"))
     for message, entry in zip(

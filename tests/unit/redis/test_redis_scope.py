@@ -11,9 +11,11 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis import deployme
 from messages import Message
 from redis_specs import build_observation, build_spec
 
-# b owns the Sentinels of the machines that it shares with a. c is standalone on one of them, and d is elsewhere.
+# b owns the Sentinels of the machines that it shares with a, because it is listed first and has other settings for
+# them. c is standalone on one of these machines, and d is elsewhere.
 HOSTS = {
     f"{name}{number}": {"redis_deployment": name, "redis_mode": mode, "ansible_host": f"192.0.2.{number}"}
+    | ({"redis_sentinel_port": 26380} if name == "b" else {})
     for name, mode, numbers in (
         ("b", "sentinel", "123"),
         ("a", "sentinel", "123"),
@@ -59,7 +61,7 @@ NEW_LOGIN = dataclasses.replace(build_observation(), sentinel=SentinelReport(aff
 
 
 @pytest.mark.parametrize(
-    ("observed", "together"), [({"a1": OUTDATED}, "b,a,c"), ({"b1": NEW_LOGIN}, "b,a")], ids=["packages", "sentinel"]
+    ("observed", "together"), [({"a1": OUTDATED}, "a,b,c"), ({"b1": NEW_LOGIN}, "a,b")], ids=["packages", "sentinel"]
 )
 def test_refuses_a_change_of_something_shared_until_the_target_names_all_users(observed, together):
     spec = build_spec(HOSTS, redis_version="8.0")
@@ -75,4 +77,4 @@ def test_rotation_warns_about_other_deployments_with_the_same_password():
     own = {name: {**each, "redis_password": "ab" if name in A + B else name} for name, each in HOSTS.items()}
     spec = build_spec(own)
     warnings = scope.warn_about_unrotated_passwords(spec, scope.select_scope(spec, "a"))
-    assert list(warnings) == [Message("REDIS_ROTATION_OTHERS_SKIPPED", "cistern_target=b,a")]
+    assert list(warnings) == [Message("REDIS_ROTATION_OTHERS_SKIPPED", "cistern_target=a,b")]

@@ -5,15 +5,17 @@
 
 import dataclasses
 import fnmatch
+import os
+from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import records, systemd
-from ansible_collections.cistern.core.plugins.module_utils.host.files import File
+from ansible_collections.cistern.core.plugins.module_utils.host.files import File, read_file_states
 from ansible_collections.cistern.core.plugins.module_utils.host.steps import RemoveFile, WriteFile, apply_steps
 from ansible_collections.cistern.core.plugins.module_utils.units import observe
 from ansible_collections.cistern.core.plugins.module_utils.units.observe import UnitsState, observe_units
 from ansible_collections.cistern.core.plugins.module_utils.units.plan import plan_unit_changes, summarize_steps
-from ansible_collections.cistern.core.plugins.module_utils.units.spec import UnitsSpec
+from ansible_collections.cistern.core.plugins.module_utils.units.spec import Unit, UnitsSpec
 from ansible_collections.cistern.core.plugins.module_utils.units.steps import RemoveUnlistedFile
 from case_files import Cases
 from deep_merge import deep_merge
@@ -137,3 +139,23 @@ def test_summary_line_for_many_file_writes_appears_where_the_first_write_would_b
     steps = [WriteFile(File(**file(f"/usr/local/lib/x/{name}.py"))) for name in "abcdef"]
     steps.insert(1, RemoveUnlistedFile("/etc/old"))
     assert summarize_steps(steps) == [Message("FILE_WRITE", 6, "/usr/local/lib/x"), Message("FILE_REMOVE", "/etc/old")]
+
+
+@pytest.mark.parametrize(
+    ("before", "is_unordered", "restarts"),
+    [("run b a", True, False), ("run b a", False, True), ("run a c", True, True)],
+)
+def test_reordered_arguments_restart_no_unit_that_ignores_their_order(
+    tmp_path: Path, before: str, is_unordered: bool, restarts: bool
+) -> None:
+    path = tmp_path / "a.conf"
+    file = File(str(path), USER, GROUP, "0644", "run a b")
+    apply_steps([WriteFile(file.with_text(before))], None)
+    os.utime(path, (100, 100))
+    want = UnitsSpec([file], units=[Unit("a.service", [file.path], unordered_files=[file.path] * is_unordered)])
+    state = records.load(UnitsState, usual()[1])
+    steps = plan_unit_changes(want, dataclasses.replace(state, files=read_file_states([file.path])))
+    assert [step.code for step in steps] == ["FILE_WRITE", *["UNIT_RESTART"] * restarts]
+    # The next run compares the modification time with the unit's start.
+    apply_steps(steps[:1], None)
+    assert (path.read_text(), path.stat().st_mtime > 100) == ("run a b", restarts)

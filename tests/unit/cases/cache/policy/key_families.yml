@@ -100,10 +100,10 @@ rejects_misspelled_or_boolean_ttl:
     - [VAR_WRONG_TYPE, news, cache_families, ttl, 'True']
 
 rejects_overlapping_key_patterns:
-  says: {cache_families: {presence: {key: 'user_online:{who}', ttl: 30}}}
-  origins: {cache_families presence: 'group_vars/cache/cache.yml:3'}
+  says: {cache_families: {who_is_online: {key: 'user_online:{who}', ttl: 30}}}
+  origins: {cache_families who_is_online: 'group_vars/cache/cache.yml:3'}
   errors:
-    - [CACHE_PATTERNS_OVERLAP, presence, cache_families, 'group_vars/cache/cache.yml:3', ['user_online:{who}', 'user_online:{user_id}', 'user_online:x']]
+    - [CACHE_PATTERNS_OVERLAP, who_is_online, cache_families, 'group_vars/cache/cache.yml:3', ['user_online:{who}', 'user_online:{user_id}', 'user_online:x']]
 
 rejects_ttls_differing_between_hosts:
   hosts: {a: {cache_ttls: {CACHE_USER_TTL: 60}}, b: {}}

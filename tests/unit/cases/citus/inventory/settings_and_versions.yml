@@ -30,7 +30,7 @@ rejects_incomplete_apt_repositories:
   common:
     postgresql_package_source: repository
     postgresql_apt_repository: {uri: 'http://x', suite: noble}
-    citus_apt_repository: {uri: 'http://y', suit: noble, components: 5, key: ''}
+    citus_apt_repository: {uri: 'http://y', suit: noble, components: [main], key: ''}
   hosts: {c: null, w: null}
   errors:
     - [VAR_UNKNOWN_KEY, citus_apt_repository, suit, suite]
