@@ -44,6 +44,7 @@ def run_redis_as_current_user() -> Iterator[None]:
 def dns(monkeypatch):
     """Keep the host names of test inventories away from this machine's resolver."""
     monkeypatch.setattr(addresses, "resolve_name", lambda name, results: [])
+    monkeypatch.setattr(addresses, "query_addresses", lambda names: {name: [] for name in names})
 
 
 def pytest_configure():

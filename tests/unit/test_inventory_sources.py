@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.spec import Spe
 from citus_specs import build_cluster
 from example_passwords import OWN_PASSWORDS
 from inventory_files import ROOT, Request, render
+from messages import Message
 from redis_specs import build_inventory, build_spec
 
 # The examples leave out the features that need a choice. The dictionaries have several keys, so that order matters.
@@ -120,3 +121,85 @@ def test_certificates_of_a_shared_sentinel_and_exporter_stay_with_the_first_list
     assert list_sentinels(build_deployments(Spec.read(inventory)))["sentinel1"].deployments == ["web", "cache"]
     machines = assign_services_to_hosts(read_spec(inventory).hosts, [])
     assert {each.client_certificate for each in machines.values()} == {"/etc/ssl/cistern-redis/web/client"}
+
+
+# -- DNS names
+
+DOMAIN = ".example.net"
+NAMED_HOSTS = ["cache1", "cache2", "cache3", "db1", "db2", "db3", "db4", "watch1", "app1"]
+ADDRESSES = {name: f"192.0.2.{number}" for number, name in enumerate(NAMED_HOSTS, 1)}
+RECORDS = {name + DOMAIN: [address] for name, address in ADDRESSES.items()}
+
+
+def describe_named_hosts(directory: Path, dns: dict[str, list[str]], **variables: Any) -> Request:
+    """Return an inventory with every feature, in which no host has an IP address."""
+    groups = {
+        "redis": ["cache1", "cache2", "cache3"],
+        "citus": ["db1", "db2", "db3", "db4"],
+        "citus_coordinator": ["db1", "db2"],
+        "citus_etcd": ["db1", "db2", "db3"],
+        "monitoring": ["watch1"],
+        "app": ["app1"],
+    }
+    inventory: dict[str, Any] = {name: {"hosts": dict.fromkeys(hosts)} for name, hosts in groups.items()}
+    inventory["citus"]["hosts"] |= {name: {"citus_group": 1} for name in ("db3", "db4")}
+    inventory["all"] = {"vars": {"ansible_host": "{{ inventory_hostname }}" + DOMAIN}}
+    (directory / "hosts.json").write_text(json.dumps(inventory))
+    shared = {
+        **FEATURES,
+        **TLS,
+        **{f"{service}_ca_dir": str(directory / service) for service in ("redis", "citus")},
+        "redis_mode": "sentinel",
+        "citus_ha": True,
+        "citus_database": "chat",
+        "citus_user": "chat_app",
+        "citus_client_networks": ["192.0.2.0/24"],
+        "cistern_monitoring": True,
+        "firewall_source_addresses": [],
+        "redis_proxy_listeners": [{"deployment": "redis", "port": 6379}],
+        "citus_proxy_port": 5432,
+    }
+    return Request([str(directory / "hosts.json")], shared | variables, dns=dns)
+
+
+def test_dns_names_are_resolved_for_the_programs_that_need_addresses(tmp_path: Path) -> None:
+    dual_stack = RECORDS | {f"db4{DOMAIN}": [ADDRESSES["db4"], "2001:db8::4", "127.0.1.1"]}
+    announced = {"redis_address": "{{ ansible_host }}"}
+    for result in render(*(describe_named_hosts(tmp_path, dual_stack, **each) for each in ({}, announced))):
+        assert result["errors"] == []
+        files = result["files"]
+        for path, content in files.items():
+            if path.endswith(("exporter.service.d/cistern.conf", "firewall.nft")):
+                assert DOMAIN not in content, path
+        exporter = files["db1 /etc/systemd/system/prometheus-node-exporter.service.d/cistern.conf"]
+        assert f"IPAddressAllow=localhost {ADDRESSES['db1']} {ADDRESSES['watch1']}\n" in exporter
+        assert f"{ADDRESSES['db1']}:9100" in exporter
+        assert f"{ADDRESSES['db1']}:9100" in files["watch1 /etc/prometheus/targets/node.json"]
+        rules = files["db1 /etc/cistern/firewall.nft"]
+        assert f"2380 ip saddr {{ {ADDRESSES['db2']}, {ADDRESSES['db3']} }}" in rules
+        assert "5432 ip6 saddr { 2001:db8::4 }" in rules and "127.0.1.1" not in rules
+        assert ADDRESSES["app1"] in files["cache1 /etc/cistern/firewall.nft"]
+        for service in ("redis", "citus"):
+            assert f"src {ADDRESSES['watch1']} " in files[f"app1 /etc/cistern-{service}-proxy/haproxy.cfg"]
+        # These programs resolve names themselves, so the certificates must have them.
+        assert f"verifyhost 'db1{DOMAIN}'" in files["app1 /etc/cistern-citus-proxy/haproxy.cfg"]
+        assert f"https://db1{DOMAIN}:2380" in files["db1 /etc/systemd/system/cistern-etcd.service"]
+        for option in ("db1 node.tls", "db1 etcd.tls", "cache1 instance.certificate", "cache1 sentinel.certificate"):
+            assert option.split()[0] + DOMAIN in json.loads(files[option])["names"]
+
+
+def test_name_without_a_usable_address_is_refused_with_the_variable_to_set(tmp_path: Path) -> None:
+    answers = [("watch1", []), ("db3", ["192.0.2.98", "192.0.2.99"]), ("db3", ["127.0.1.1"]), ("app1", [])]
+    results = render(*(describe_named_hosts(tmp_path, RECORDS | {host + DOMAIN: each}) for host, each in answers))
+    assert [each["errors"] for each in results] == [
+        [Message("MONITORING_ADDRESS_UNRESOLVED", "monitoring_address", f"watch1{DOMAIN}")],
+        *[[Message("MONITORING_ADDRESS_UNRESOLVED", "monitoring_address", f"db3{DOMAIN}")]] * 2,
+        [Message("FIREWALL_PEER_ADDRESS_MISSING", "firewall_source_addresses", f"app1{DOMAIN}")],
+    ]
+
+
+def test_firewall_resolves_no_name_that_is_only_for_ssh(tmp_path: Path) -> None:
+    private = "{{ '198.51.100.' ~ inventory_hostname[-1] }}"
+    variables = dict.fromkeys(("citus_address", "etcd_address"), private)
+    [result] = render(describe_named_hosts(tmp_path, RECORDS, **variables))
+    assert "2380 ip saddr { 198.51.100.2, 198.51.100.3 }" in result["files"]["db1 /etc/cistern/firewall.nft"]

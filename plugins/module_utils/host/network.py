@@ -8,7 +8,7 @@ import socket
 import threading
 import time
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from . import fs
 from .endpoint import normalize_host_name
@@ -78,15 +78,21 @@ class Resolution:
     # The cause, if there are no addresses.
     error: str = ""
     in_etc_hosts: bool = False
+    # The names that the addresses resolve back to. None if they were not requested, or did not arrive in time.
+    reverse_names: list[str] | None = None
 
 
-def resolve_host_names(names: Collection[str], seconds: float = SECONDS) -> dict[str, Resolution]:
+def resolve_host_names(
+    names: Collection[str], seconds: float = SECONDS, reverse: bool = False
+) -> dict[str, Resolution]:
     """Resolve names concurrently, waiting at most `seconds`."""
     listed = read_etc_hosts() if names else set()
     found = {name: Resolution([], TIMED_OUT, normalize_host_name(name) in listed) for name in names}
 
     def resolve(name: str) -> None:
         found[name] = Resolution(*_resolve_host_name(name), normalize_host_name(name) in listed)
+        if reverse:
+            found[name] = replace(found[name], reverse_names=_list_reverse_names(found[name].addresses))
 
     # Unlike a thread pool, daemon threads do not block the exit of the process if they hang.
     threads = [threading.Thread(target=resolve, args=(name,), daemon=True) for name in found]
@@ -104,6 +110,18 @@ def _resolve_host_name(name: str) -> tuple[list[str], str]:
     except (OSError, UnicodeError) as error:
         return [], getattr(error, "strerror", None) or str(error)
     return list(dict.fromkeys(str(answer[4][0]) for answer in answers)), ""
+
+
+def _list_reverse_names(addresses: Iterable[str]) -> list[str] | None:
+    """Look the addresses up as PostgreSQL does (check_hostname in src/backend/libpq/hba.c)."""
+    names = []
+    for address in addresses:
+        try:
+            names.append(socket.getnameinfo((address, 0), socket.NI_NAMEREQD)[0])
+        except OSError as error:
+            if error.errno != socket.EAI_NONAME:
+                return None
+    return names
 
 
 def read_etc_hosts() -> set[str]:

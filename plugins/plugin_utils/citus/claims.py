@@ -39,12 +39,15 @@ def _build_node_claims(node: Node, neighbors: Sequence[Node], peers: set[str]) -
         binds=binds,
         clusters=[f"{each.postgresql_version}/{each.cluster}" for each in neighbors],
         names=sorted({*peers, *list_bound_host_names(binds)}),
+        needs_reverse_names=bool(peers),
     )
 
 
 def list_named_servers(nodes: Sequence[Node]) -> list[NamedServer]:
     """Return the nodes that are addressed by a host name and are not marked for removal."""
     present = [node for node in nodes if node.is_present]
+    # The operator's rules may admit the nodes by their addresses.
+    has_own_rules = any(rule.method in ("cert", "trust") for node in present for rule in node.hba)
     return [
         NamedServer(
             name=node.address,
@@ -56,6 +59,7 @@ def list_named_servers(nodes: Sequence[Node]) -> list[NamedServer]:
             bind_variable="citus_bind",
             uses_first_address=False,
             is_shared=len(present) > 1,
+            needs_reverse_name=not has_own_rules,
         )
         for node in present
         if is_host_name(node.address)

@@ -71,7 +71,8 @@ def validate_firewall_variables(hosts: Sequence[Host]) -> list[Finding]:
     found += [
         Finding(
             "FIREWALL_PEER_ADDRESS_MISSING",
-            f"{client.name} is known only by the host name {client.addresses[0]}, but firewall rules need IP addresses",
+            f"{client.name} is known only by the host name {client.addresses[0]}, which the controller cannot resolve, "
+            "but firewall rules need IP addresses",
             "Set firewall_source_addresses for that host to the IP addresses that it connects from",
             "firewall_source_addresses",
         )

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
+from ...module_utils.host.endpoint import is_host_name
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.validation import Declared
-from ..redis import claims
+from ..redis import addresses, claims
 from ..redis import spec as redis
 
 # The sections of the rules file, apart from those of format_redis_section(). An operation changes only its own.
@@ -40,7 +41,7 @@ class Port:
 class Host:
     name: str
     machine: Machine
-    # Its addresses in the inventory.
+    # ansible_host, the addresses and names of its services, and the addresses of those names.
     addresses: list[str]
     ports: list[Port]
     # cistern_firewall
@@ -90,7 +91,7 @@ def read_hosts(inventory: Inventory) -> list[Host]:
     keys = ("redis", "redis_sentinel", "citus", "app", "monitoring", "citus_etcd")
     # A host that is being uninstalled is in no group. It has no ports, so the role removes its rules.
     names = dict.fromkeys([*(name for key in keys for name in groups[key]), *inventory.firewall_hosts])
-    return [
+    hosts = [
         Host(
             name=name,
             machine=inventory.get_ssh_address_and_port(name),
@@ -101,6 +102,26 @@ def read_hosts(inventory: Inventory) -> list[Host]:
             declared=inventory.read(name, "firewall", ("firewall_",)),
         )
         for name in names
+    ]
+    return _add_resolved_addresses(hosts) if any(host.is_enabled for host in hosts) else hosts
+
+
+def _add_resolved_addresses(hosts: list[Host]) -> list[Host]:
+    """Add the addresses of the services' DNS names, or of ansible_host on a machine that has no other address.
+
+    firewall_source_addresses replaces the lookup.
+    """
+    declared = {host.machine for host in hosts if host.settings.source_addresses}
+    known = {host.machine for host in hosts if any(host.addresses[1:])}
+    names = {
+        host.name: [each for each in host.addresses[1 if host.machine in known else 0 :] if each and is_host_name(each)]
+        for host in hosts
+        if host.machine not in declared
+    }
+    answers = addresses.query_addresses({name for each in names.values() for name in each})
+    return [
+        replace(host, addresses=[*host.addresses, *(ip for name in names.get(host.name, ()) for ip in answers[name])])
+        for host in hosts
     ]
 
 

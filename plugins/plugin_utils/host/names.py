@@ -35,6 +35,8 @@ class NamedServer:
     uses_first_address: bool
     # Whether other machines connect to it.
     is_shared: bool
+    # Whether other machines identify its connections by a reverse lookup, as for a name in pg_hba.conf.
+    needs_reverse_name: bool = False
 
 
 @dataclass(frozen=True)
@@ -60,6 +62,7 @@ def find_dns_resolution_problems(targets: Iterable[NamedServer], observed: Resol
             *_find_loopback_dns_answers(target, answers, observed),
             *_find_inconsistent_dns_answers(target, answers, observed),
             *_find_resolved_addresses_without_listener(target, answers, observed),
+            *_find_wrong_reverse_names(target, answers, observed),
         ]:
             # A problem is an error if it breaks any server with this name, even if it is only a risk for another.
             if finding.is_critical or str(finding) not in found:
@@ -132,6 +135,22 @@ def _find_loopback_dns_answers(target: NamedServer, answers: Answers, observed: 
                 f"Set {target.variable}: {suggestion}, or {remedy}",
                 subject=target.label,
                 severity=_get_severity(not _is_listening_on(target, local[0], observed)),
+            )
+
+
+def _find_wrong_reverse_names(target: NamedServer, answers: Answers, observed: Resolvers) -> Iterator[Finding]:
+    for host, answer in answers.items() if target.needs_reverse_name else ():
+        names = answer.reverse_names
+        if names is None or not answer.addresses or observed[host].machine == target.machine:
+            continue
+        if normalize_host_name(target.name) not in map(normalize_host_name, names):
+            yield Finding(
+                "HOST_NAME_REVERSE_MISMATCH",
+                f"on {host}, a reverse lookup of {', '.join(answer.addresses)} returns {', '.join(names) or 'no name'} "
+                f"instead of {target.name}, so pg_hba.conf would not admit {target.host}",
+                f"Set {target.variable}: {_suggest_ip_address(target, answers)} for {target.host}, or add the name to "
+                f"/etc/hosts on {host} or as a PTR record",
+                subject=target.label,
             )
 
 

@@ -21,7 +21,8 @@ from ..common import role_files
 from ..common.certificates import Authority, read_signing_ca, read_trusted_cas
 from ..common.rendering import FileTemplate
 from ..host.claims import claim_addresses
-from ..monitoring.spec import find_address, read_settings
+from ..monitoring.spec import read_settings, resolve_address
+from ..monitoring.validation import describe_unresolved_address
 from .app_env import Client
 from .base import build_file_spec, build_needrestart_exclusion
 
@@ -208,13 +209,20 @@ class Proxy(Client):
 
     def _describe_metrics(self) -> Metrics | None:
         """The listeners use wildcard addresses, because the address that Prometheus scrapes may be translated."""
-        addresses = {normalize_ip(find_address(self.inventory[host])) for host in self.groups["monitoring"]}
+        addresses = {self._resolve_scraper(host) for host in self.groups["monitoring"]}
         if self.inventory.is_monitored:
             addresses.update(read_settings(self.variables).external_networks)
-        clients = sorted(filter(None, addresses))
+        clients = sorted(addresses)
         port = self._get_setting("metrics_port")
         listeners = {f"[::]:{port} v6only" if ":" in each else f"0.0.0.0:{port}" for each in clients}
         return Metrics(sorted(listeners), clients) if clients else None
+
+    def _resolve_scraper(self, host: str) -> str:
+        """Return the IP address of a Prometheus host. Raises AnsibleError."""
+        address = resolve_address(self.inventory[host])
+        if found := normalize_ip(address):
+            return found
+        raise AnsibleError(str(describe_unresolved_address(address).about(f"monitoring_address of {host}")))
 
     def _require_authorities(self) -> None:
         """Raise AnsibleError if the controller lacks a CA, except in check mode, which creates none."""

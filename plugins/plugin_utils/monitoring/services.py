@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from urllib.parse import urlsplit
 
 from ...module_utils.host.claims.spec import Claims, PortClaim, Prerequisite, UnitClaim
-from ...module_utils.host.endpoint import LOOPBACK, Endpoint
+from ...module_utils.host.endpoint import LOOPBACK, Endpoint, normalize_ip
 from ..host.claims import claim_addresses
 from .spec import (
     ExpectedDeployment,
@@ -115,7 +115,7 @@ def assign_services_to_hosts(hosts: Sequence[Host], playing: Collection[str]) ->
                 address=host.address,
                 runs_prometheus=any(each.runs_prometheus for each in members),
                 redis=uris,
-                redis_hosts=sorted({str(urlsplit(uri).hostname) for uri in uris} - {*LOOPBACK}),
+                redis_hosts=sorted(filter(normalize_ip, {str(urlsplit(uri).hostname) for uri in uris} - {*LOOPBACK})),
                 client_certificate=next((each.client_certificate for each in listed if each.client_certificate), ""),
                 postgresql=next((each.node for each in listed if each.node), None),
                 listen=_list_listeners(host),

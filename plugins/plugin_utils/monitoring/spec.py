@@ -13,11 +13,11 @@ from ...module_utils.redis.inspection.spec import RedisObservation
 from ..cache.spec import CacheSpec
 from ..citus import proxies as citus_proxies
 from ..citus.spec import Node, read_cluster
-from ..common import role_files
+from ..common import external_certificates, role_files
 from ..common.hostvars import HostVariables, Inventory, Machine
 from ..common.results import Register
 from ..common.validation import Declared, parse_integer_or_default
-from ..redis import certificates, directives, schema
+from ..redis import addresses, certificates, directives, schema
 from ..redis import proxies as redis_proxies
 from ..redis.deployments import Deployment, build_deployments, list_sentinels
 from ..redis.spec import DeploymentSpec, Instance, Sentinel
@@ -216,7 +216,7 @@ def read_spec(inventory: Inventory) -> Spec:
         hosts[name] = Host(
             name=name,
             machine=inventory.get_ssh_address_and_port(name),
-            address=find_address(inventory[name]),
+            address=resolve_address(inventory[name]),
             settings=settings,
             declared=inventory.read(name, "monitoring", ("monitoring_",), LAYERS),
             runs_prometheus=name in prometheus_hosts,
@@ -258,14 +258,19 @@ def _list_proxies(inventory: Inventory) -> Iterator[ProxyTarget]:
                 yield ProxyTarget(host=name, service=service, endpoint=endpoint)
 
 
+def resolve_address(variables: HostVariables) -> str:
+    """Return find_address() as an IP address, for listeners and filters. Validation rejects a remaining name."""
+    return addresses.resolve_address(find_address(variables), variables.inventory.results)
+
+
 def find_address(variables: HostVariables) -> str:
-    """Return the address at which Prometheus scrapes a host's machine, and from which it connects if it runs there."""
+    """Return the address or name at which Prometheus scrapes a host's machine, and from which it connects."""
     if address := read_settings(variables).address:
         return address
     names = ("redis_address", "citus_address")
     defined = variables.select_user_defined_variables(names)
-    addresses = [variables[name] for name in names if name in defined]
-    return str(next(filter(None, addresses), variables.inventory.get_ssh_address_and_port(variables.name)[0]))
+    given = [variables[name] for name in names if name in defined]
+    return str(next(filter(None, given), variables.inventory.get_ssh_address_and_port(variables.name)[0]))
 
 
 def select_connect_address(bind: Sequence[str]) -> str:
@@ -274,10 +279,16 @@ def select_connect_address(bind: Sequence[str]) -> str:
 
 
 def _format_uri(server: Instance | Sentinel, deployment: Deployment) -> str:
+    """Prefer an IP address, because the exporter's IP filter blocks remote name servers."""
+    inventory = server.variables.inventory
     if not deployment.has_tls_between_servers:
-        return f"redis://{Endpoint(select_connect_address(server.bind), server.port)}"
+        address = addresses.resolve_address(select_connect_address(server.bind), inventory.results)
+        return f"redis://{Endpoint(address, server.port)}"
     # The server's certificate must list the address.
     address = select_connect_address(server.bind if all(map(is_loopback, server.bind)) else [server.address])
+    if address == server.given_address and server.resolved_address in server.bind:
+        directory = Instance(inventory[deployment.nodes[0].host]).ca_dir
+        address = address if external_certificates.read_certificate(directory, server.name) else server.resolved_address
     return f"rediss://{Endpoint(address, server.tls_port)}"
 
 

@@ -6,6 +6,7 @@ import ipaddress
 import re
 from collections.abc import Collection, Iterator, Sequence
 
+from ...module_utils.host.endpoint import is_loopback
 from ...module_utils.host.findings import Finding
 from ..common import role_files, validation
 from ..common.hostvars import HostVariables
@@ -91,12 +92,11 @@ def _validate_host(host: Host) -> Iterator[Finding]:
     settings, locate = host.settings, host.declared.locate
     options = role_files.load_role_argument_spec("monitoring")
     yield from validation.validate_variables(host.declared, options, home="group_vars/all")
-    if not _is_ip_address(host.address):
-        problem = f"{host.address!r} is not an IP address; set the address at which Prometheus reaches this machine"
-        yield Finding("VAR_INVALID_ADDRESS", problem, subject=locate("monitoring_address"))
-    elif ipaddress.ip_address(host.address).is_loopback:
+    if is_loopback(host.address):
         problem = f"{host.address} is a loopback address; set an address that other machines can reach"
         yield Finding("MONITORING_ADDRESS_LOOPBACK", problem, subject=locate("monitoring_address"))
+    elif not _is_ip_address(host.address):
+        yield describe_unresolved_address(host.address).about(locate("monitoring_address"))
     for each in [*settings.list_prometheus_services(), *settings.list_exporters()]:
         if not 1 <= each.port <= 65535:
             yield Finding(
@@ -116,6 +116,14 @@ def _validate_host(host: Host) -> Iterator[Finding]:
         yield Finding("VAR_INVALID_ADDRESS", problem, subject=locate("monitoring_bind"))
     yield from validation.validate_thresholds(host.declared, "monitoring_thresholds", THRESHOLDS)
     yield from _validate_alertmanager_receivers(host)
+
+
+def describe_unresolved_address(name: str) -> Finding:
+    return Finding(
+        "MONITORING_ADDRESS_UNRESOLVED",
+        f"the controller cannot resolve {name!r} to one IP address",
+        "Set this variable to the IP address at which Prometheus reaches the machine",
+    )
 
 
 def _is_ip_address(text: str) -> bool:

@@ -1,13 +1,15 @@
-"""Resolve the DNS names of a deployment's members on the controller.
+"""Resolve the DNS names of inventory hosts on the controller.
 
-Redis Cluster and the Sentinel of Redis 6.0 require IP addresses. The member itself cannot supply its address: Debian
-resolves a machine's own name to 127.0.1.1, and the member may be dead or excluded by --limit.
+Redis Cluster, the Sentinel of Redis 6.0, nftables and systemd's IP filter require IP addresses. The host itself cannot
+supply its address: Debian resolves a machine's own name to 127.0.1.1, and the host may be dead or excluded by --limit.
 """
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from ...module_utils.host import network
-from ...module_utils.host.endpoint import get_ip_version, is_loopback
+from ...module_utils.host.endpoint import get_ip_version, is_host_name, is_loopback
 from ..common.results import Register, Results
 
 # Lets the resolver try a second name server, which it does after five seconds (resolv.conf(5)).
@@ -22,6 +24,17 @@ def resolve_name(name: str, results: Results) -> list[str]:
     validated = results.get(Register.REDIS_CHECK, dict[str, str], part="resolved_names") or {}
     if name in validated:
         return [validated[name]]
-    answer = network.resolve_host_names([name], DNS_TIMEOUT_SECONDS)[name]
-    usable = sorted(each for each in answer.addresses if not is_loopback(each))
+    usable = query_addresses([name])[name]
     return [each for each in usable if get_ip_version(each) == 4] or usable
+
+
+def query_addresses(names: Collection[str]) -> dict[str, list[str]]:
+    """Return {name: its addresses of both IP versions, without loopback}."""
+    answers = network.resolve_host_names(names, DNS_TIMEOUT_SECONDS)
+    return {name: sorted(each for each in answers[name].addresses if not is_loopback(each)) for name in names}
+
+
+def resolve_address(address: str, results: Results) -> str:
+    """Return the IP address of a name that has exactly one. Any other address or name is returned unchanged."""
+    found = resolve_name(address, results) if is_host_name(address) else []
+    return found[0] if len(found) == 1 else address

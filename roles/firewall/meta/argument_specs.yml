@@ -28,7 +28,7 @@ argument_specs:
         default: []
       firewall_source_addresses:
         description:
-          - Source IP addresses of this machine's outgoing connections. Set it if the inventory has only a host name, or other addresses.
+          - Source IP addresses of this machine's outgoing connections. Set it if they differ from its addresses in the inventory or in DNS.
           - A Cluster bus admits these addresses also if O(cistern_firewall) is not set.
           - B(On change:) live. Removing the address of a connected client is refused, unless O(firewall_on_blocked_clients) is V(drop).
         type: list

@@ -132,6 +132,21 @@ def test_finds_bind_addresses_that_are_not_assigned_to_the_machine():
     assert "127.0.0.1" not in network.list_local_addresses() and "203.0.113.11" not in network.list_local_addresses()
 
 
+@pytest.mark.parametrize(("error", "names"), [(0, ["b.net"]), (socket.EAI_NONAME, []), (socket.EAI_AGAIN, None)])
+def test_reverse_lookup_tells_a_missing_record_from_a_failed_query(
+    monkeypatch: pytest.MonkeyPatch, error: int, names: list[str] | None
+) -> None:
+    def getnameinfo(_address: tuple[str, int], _flags: int) -> tuple[str, str]:
+        if error:
+            raise socket.gaierror(error, "failed")
+        return "b.net", "0"
+
+    monkeypatch.setattr(socket, "getaddrinfo", lambda *_args, **_options: [(0, 0, 0, "", ("10.0.0.1", 0))])
+    monkeypatch.setattr(socket, "getnameinfo", getnameinfo)
+    assert network.resolve_host_names(["a.net"], reverse=True)["a.net"].reverse_names == names
+    assert network.resolve_host_names(["a.net"])["a.net"].reverse_names is None
+
+
 def test_resolves_names_concurrently_with_a_timeout(monkeypatch, tmp_path):
     released = threading.Event()
 
@@ -168,7 +183,7 @@ def test_endpoint_comparison_ignores_case_and_a_trailing_dot_in_the_host_name():
 def test_bind_name_that_resolves_to_no_local_address_is_unusable(monkeypatch):
     dns = {"here.net": ["203.0.113.9", "127.0.0.1"], "nat.net": ["203.0.113.9"], "gone.net": [], "slow.net": []}
     answers = {name: Resolution(each, network.TIMED_OUT if name == "slow.net" else "") for name, each in dns.items()}
-    monkeypatch.setattr(network, "resolve_host_names", lambda _names: answers)
+    monkeypatch.setattr(network, "resolve_host_names", lambda _names, **_options: answers)
     found = observe.observe_usage(Claims("a", binds=[BindClaim("bind", "bind", [*dns, "127.0.0.1"])]))
     assert found.unbindable_addresses == ["nat.net", "gone.net"]
 

@@ -57,7 +57,7 @@ def observe_usage(claims: Claims) -> Usage:
         missing_prerequisites=[each.path for each in claims.prerequisites if not fs.exists(each.path)],
         clusters=list_postgres_clusters() if claims.clusters else [],
         # After the probes that fork, because a resolver thread may be left running.
-        names=(names := network.resolve_host_names(claims.names)),
+        names=(names := network.resolve_host_names(claims.names, reverse=claims.needs_reverse_names)),
         unbindable_addresses=network.find_unbindable_addresses(addresses)
         + [name for name in addresses if name in names and _has_no_local_address(names[name])],
     )

@@ -90,6 +90,8 @@ class Claims:
     clusters: list[str] = field(default_factory=list)
     # Host names that must resolve.
     names: list[str] = field(default_factory=list)
+    # Whether their addresses must also resolve back to them.
+    needs_reverse_names: bool = False
     prerequisites: list[Prerequisite] = field(default_factory=list)
     takeovers: list[Takeover] = field(default_factory=list)
     retention: list[RetentionLimit] = field(default_factory=list)

@@ -52,6 +52,32 @@ citus_accepts_dual_stack_name_but_not_loopback_name:
   errors:
     - [HOST_OWN_NAME_LOOPBACK, citus_address, b, b.net, 127.0.1.1, /etc/hosts, 'citus_address: 10.0.0.2']
 
+citus_rejects_name_that_reverse_lookup_does_not_return:
+  # pg_hba.conf matches a host name by a reverse lookup. b is correct: only other machines must find its name.
+  citus:
+    a:
+      says: {citus_address: a.net, citus_bind: [10.0.0.1]}
+      found: {local_addresses: [10.0.0.1], names: {a.net: {addresses: [10.0.0.1]}, b.net: {addresses: [10.0.0.2], reverse_names: [B.net]}}}
+    b:
+      says: {citus_address: b.net, citus_bind: [10.0.0.2]}
+      found:
+        local_addresses: [10.0.0.2]
+        names: {a.net: {addresses: [10.0.0.1], reverse_names: [ip-10-0-0-1.internal]}, b.net: {addresses: [10.0.0.2], reverse_names: [b]}}
+  errors:
+    - [HOST_NAME_REVERSE_MISMATCH, citus_address, 'citus_address: 10.0.0.1', [b, ip-10-0-0-1.internal, a.net]]
+
+citus_with_own_certificate_rule_needs_no_reverse_lookup:
+  citus:
+    a:
+      says: {citus_address: a.net, citus_bind: [10.0.0.1]}
+      found: {local_addresses: [10.0.0.1], names: {a.net: {addresses: [10.0.0.1]}}}
+    b:
+      says:
+        citus_address: 10.0.0.2
+        citus_bind: [10.0.0.2]
+        citus_hba: [{type: hostssl, database: all, user: all, address: 10.0.0.0/24, method: cert, options: map=citus}]
+      found: {local_addresses: [10.0.0.2], names: {a.net: {addresses: [10.0.0.1], reverse_names: []}}}
+
 groups_hosts_that_resolve_name_to_wrong_machine:
   redis:
     a:

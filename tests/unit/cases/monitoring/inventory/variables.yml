@@ -52,10 +52,10 @@ rejects_exporter_ports_differing_on_one_machine:
   errors:
     - [MONITORING_PORT_MISMATCH, monitoring_redis_exporter_port, redis1, sessions1]
 
-rejects_hostname_as_monitoring_address:
+rejects_unresolvable_monitoring_address:
   hosts: {watch1: {fallback: watch1.example.com}}
   errors:
-    - [VAR_INVALID_ADDRESS, monitoring_address, watch1.example.com, '[watch1]']
+    - [MONITORING_ADDRESS_UNRESOLVED, monitoring_address, watch1.example.com, '[watch1]']
 
 rejects_loopback_monitoring_address:
   hosts: {watch1: {values: {monitoring_address: 127.0.0.1}}}
