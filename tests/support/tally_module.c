@@ -3,9 +3,12 @@
  *     TALLY.SET key number    store an integer
  *     TALLY.GET key           return it, or nil
  *     TALLY.PEEK key          the same, but like FT.CONFIG of Search it exists only outside a Cluster
+ *     FT.CREATE               return nil. As in Search, no ACL category of the server covers it
+ *     SEARCH.CLUSTERSET       the same. In Search it is administrative, but has only the flag `readonly`
  *
- * The directive `tally-limit` (`tally.limit` before Redis 8.0) has no effect. With any argument, the module also saves
- * state outside the keys in RDB files, as Search does for its indexes.
+ * The directive `tally-limit` (`tally.limit` before Redis 8.0) has no effect. Nor has `tally-threads`, which like
+ * `search-threads` is immutable and exists only in a Cluster. With any argument, the module also saves state outside the
+ * keys in RDB files, as Search does for its indexes.
  *
  * The declarations follow https://redis.io/docs/latest/develop/reference/modules/modules-api-ref/. The module uses no
  * library, so one build runs on every distribution.
@@ -13,7 +16,7 @@
 
 enum { OK, FAILED };
 enum { READ = 1, WRITE = 2 };
-enum { BEFORE_KEYS = 1, UNPREFIXED = 1 << 9, IN_CLUSTER = 1 << 5 };
+enum { BEFORE_KEYS = 1, IMMUTABLE = 1, UNPREFIXED = 1 << 9, IN_CLUSTER = 1 << 5 };
 
 static void *(*Alloc)(unsigned long);
 static void (*Free)(void *);
@@ -39,7 +42,7 @@ static long long (*LoadSigned)(void *);
 static void (*EmitAOF)(void *, const char *, const char *, ...);
 
 static void *type;
-static long long limit;
+static long long limit, threads;
 
 static long long *create(long long number) {
     long long *value = Alloc(sizeof number);
@@ -52,10 +55,11 @@ static void save(void *io, long long *value) { SaveSigned(io, *value); }
 static void rewrite(void *io, void *key, long long *value) { EmitAOF(io, "TALLY.SET", "sl", key, *value); }
 static int load_state(void *io, int encoding, int when) { return LoadSigned(io) == 1 ? OK : FAILED; }
 static void save_state(void *io, int when) { SaveSigned(io, 1); }
-static long long get_limit(const char *name, void *data) { return limit; }
+static long long get_limit(const char *name, long long *data) { return *data; }
+static int ignore(void *context, void **words, int count) { return ReplyWithNull(context); }
 
-static int set_limit(const char *name, long long value, void *data, void *error) {
-    limit = value;
+static int set_limit(const char *name, long long value, long long *data, void *error) {
+    *data = value;
     return OK;
 }
 
@@ -101,8 +105,14 @@ int RedisModule_OnLoad(void **context, void **arguments, int count) {
     type = CreateDataType(context, "tallytype", 0, &methods);
     if (!type)
         return FAILED;
-    if (RegisterNumericConfig(context, "tally-limit", 0, UNPREFIXED, 0, 1000, get_limit, set_limit, 0, 0) != OK)
-        RegisterNumericConfig(context, "limit", 0, 0, 0, 1000, get_limit, set_limit, 0, 0);
+    if (RegisterNumericConfig(context, "tally-limit", 0, UNPREFIXED, 0, 1000, get_limit, set_limit, 0, &limit) != OK)
+        RegisterNumericConfig(context, "limit", 0, 0, 0, 1000, get_limit, set_limit, 0, &limit);
+    if (GetContextFlags(context) & IN_CLUSTER &&
+        RegisterNumericConfig(context, "tally-threads", 1, IMMUTABLE | UNPREFIXED, 1, 9, get_limit, set_limit, 0, &threads))
+        RegisterNumericConfig(context, "threads", 1, IMMUTABLE, 1, 9, get_limit, set_limit, 0, &threads);
+    if (CreateCommand(context, "FT.CREATE", ignore, "write", 0, 0, 0) ||
+        CreateCommand(context, "search.CLUSTERSET", ignore, "readonly", 0, 0, 0))
+        return FAILED;
     if (!(GetContextFlags(context) & IN_CLUSTER) && CreateCommand(context, "tally.peek", get, "readonly", 1, 1, 1))
         return FAILED;
     return LoadConfigs(context) || CreateCommand(context, "tally.set", set, "write", 1, 1, 1) ||

@@ -77,6 +77,8 @@ class User:
     digests: list[Secret] = field(default_factory=list)
     # {series such as "6.0", or major version such as "8": the rules that replace `rules` there}
     rules_by_series: dict[str, str] = field(default_factory=dict)
+    # Granted only if the server has them, because a rule with an unknown command prevents its start.
+    optional_commands: list[str] = field(default_factory=list)
 
 
 def read_password(path: str) -> str:
@@ -140,6 +142,18 @@ def remove_unsupported_acl_rules(users: Iterable[User], version: str | None) -> 
         return " ".join(word for word in words if is_rule_supported(word, version))
 
     return [dataclasses.replace(user, rules=select_rules(user)) for user in users]
+
+
+def grant_optional_commands(user: User, available: Collection[str]) -> User:
+    """Return the user with rules for those of its optional commands that are `available`, and without the others."""
+    commands = [name for name in user.optional_commands if name in available]
+    rules = " ".join([user.rules, *(f"+{name}" for name in commands)])
+    return dataclasses.replace(user, rules=rules, optional_commands=commands)
+
+
+def remove_commands(text: str, commands: Collection[str]) -> str:
+    """Return ACL rules, or a file that contains them, without the rules that grant `commands`."""
+    return re.sub(r" \+(\S+)", lambda found: "" if found[1].lower() in commands else found[0], f" {text}")[1:]
 
 
 def format_acl_user_line(user: User) -> str:

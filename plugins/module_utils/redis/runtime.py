@@ -7,7 +7,7 @@ import hashlib
 import math
 import re
 import time
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
@@ -61,6 +61,12 @@ def _list_commands(client: Client, loaded: str) -> list[str]:
     for module in modules.parse_loaded(loaded):
         names -= {*client.execute_command("COMMAND", "LIST", "FILTERBY", "MODULE", module)}
     return [*names]
+
+
+def list_missing_commands(client: Client, names: Sequence[str]) -> list[str]:
+    """Return those of the commands `names` that a server lacks."""
+    replies = client.execute_command("COMMAND", "INFO", *names) if names else []
+    return [name for name, reply in zip(names, replies) if reply is None]
 
 
 def wait_until_loaded(client: Client, seconds: float = STALL_SECONDS) -> None:

@@ -13,7 +13,7 @@ import re
 import typing
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
-from ..host import fs, logs, sandbox, wait
+from ..host import fs, logs, sandbox, versions, wait
 from ..host.errors import ConfigRejected
 from ..host.findings import Finding
 from ..host.formatting import format_size
@@ -209,6 +209,7 @@ _NOT_APPLIED = {
 _LEFT_OUT = {*configuration.SERVER_OWNED, "daemonize", "supervised", *_NOT_APPLIED}
 _ACL_COPY = "cistern-copy.acl"
 _CONNECT_SECONDS = 60
+BUS_PROTECTION = "cluster-bus-port-protected-mode"
 
 
 class DirectivesRejected(ConfigRejected):
@@ -246,17 +247,50 @@ def query_version_and_settings(
         found.setdefault(name, []).append(args)
     acl_file = found.get("aclfile", [[""]])[-1][0]
     acl_text = acl.make_default_user_unrestricted(acl.read_acl_file(acl_file, flavors.USER)) if acl_file else ""
+    # `users` replace their lines, which may name the commands of a module that is being removed.
+    acl_text = re.sub(r"(?m)^user (\S+) .*", lambda line: "" if line[1] in (users or ()) else line[0], acl_text)
     rules = tuple((name, tuple(words)) for name, words in (users or {}).items())
-    applied = configuration.remove_directives(text, _LEFT_OUT)
+    cluster_lines, of_modules = _query_cluster_modules(text, declared)
+    if own := configuration.select_directives(text, of_modules):
+        values = _query_settings_cached(cluster_lines + own, (), ("", ""), frozenset(), declared)[1]
+        of_modules = {name: values[name] for name in of_modules}
+    applied = configuration.remove_directives(text, {*_LEFT_OUT, *of_modules})
     asked = frozenset(found.keys() - _LEFT_OUT)
     version, known = _query_settings_cached(applied, rules, (acl_file, acl_text), asked, declared)
     # Hidden directives are rare. Without `names`, the first result also serves the verification after a change.
     if hidden := {*names} - _LEFT_OUT - asked - known.keys():
         version, known = _query_settings_cached(applied, rules, (acl_file, acl_text), asked | hidden, declared)
-    settings = dict(known)
+    settings = {**known, **of_modules}
     for name, default in _NOT_APPLIED.items():
         settings[name] = _normalize_value(name, " ".join(found[name][-1])) if name in found else default
     return version, settings
+
+
+def _query_cluster_modules(text: str, declared: str) -> tuple[str, dict[str, str]]:
+    """Return a configuration with a Cluster node's modules in cluster mode, and the defaults of their directives.
+
+    Search has some directives only in that mode (RegisterClusterModuleConfig in its src/coord/config.c). The result is
+    empty for other servers, and if a module does not start that way.
+    """
+    lines = configuration.select_directives(text, ("loadmodule",))
+    if not lines or configuration.get_directive_value(text, "cluster-enabled", "").lower() != "yes":
+        return "", {}
+    version, builtin = query_version_and_settings("")
+    # The bus needs an address. This one is optional and reserved for documentation, so the server opens no port.
+    lines += "cluster-enabled yes\nbind -192.0.2.0\n" + (f"{BUS_PROTECTION} no\n" if BUS_PROTECTION in builtin else "")
+    with contextlib.suppress(ConfigRejected):
+        # Before 7.0, modules have no directives.
+        if versions.parse_series(version) >= (7, 0):
+            settings = _query_settings_cached(lines, (), ("", ""), frozenset(), declared)[1]
+            return lines, {name: value for name, value in settings.items() if name not in builtin}
+    return "", {}
+
+
+def find_commands(text: str, names: Sequence[str]) -> list[str]:
+    """Return those of the commands `names` that a server with the modules of the inventory's redis.conf `text` has."""
+    lines = configuration.select_directives(_expand_includes(text), ("loadmodule",))
+    missing = _query(lines, lambda client: runtime.list_missing_commands(client, names), declared=text)
+    return [name for name in names if name not in missing]
 
 
 def find_rejected_directives(text: str) -> dict[str, str]:
@@ -286,13 +320,18 @@ def find_immutable_directives(text: str, values: dict[str, str]) -> list[str]:
     The temporary server loads the modules of the inventory's redis.conf `text`, which may define directives. Raises
     ConfigRejected.
     """
-    lines = configuration.select_directives(_expand_includes(text), ("loadmodule",))
-    names = [name for name in values if name not in _LEFT_OUT]
-    if not names:
-        return []
-    return _query(
-        lines, lambda client: [name for name in names if _is_immutable(client, name, values[name])], declared=text
-    )
+    expanded = _expand_includes(text)
+    cluster_lines, of_modules = _query_cluster_modules(expanded, text)
+
+    def select(lines: str, names: list[str]) -> list[str]:
+        def query(client: Client) -> list[str]:
+            return [name for name in names if _is_immutable(client, name, values[name])]
+
+        return _query(lines, query, declared=text) if names else []
+
+    others = [name for name in values if name not in _LEFT_OUT and name not in of_modules]
+    found = select(configuration.select_directives(expanded, ("loadmodule",)), others)
+    return found + select(cluster_lines, [name for name in values if name in of_modules])
 
 
 def _is_immutable(client: Client, name: str, value: str) -> bool:

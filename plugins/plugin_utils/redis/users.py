@@ -38,6 +38,14 @@ APPLICATION_RULES = (
 )
 # A user that can replace a function gains the permissions of the next caller.
 APPLICATION_RULES_FROM_7 = "+sort_ro -function"
+# The data commands of vector sets and Search that the categories above lack. Those of JSON, Bloom and TimeSeries are in
+# @read and @write. No flag or category tells these from administration: SEARCH.CLUSTERSET is `readonly` and in @search
+# (src/module.c of RediSearch). The host grants those that its server has, so an outdated entry is harmless.
+APPLICATION_MODULE_COMMANDS = (
+    "vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim "
+    "ft._list ft.aliasadd ft.aliasdel ft.aliaslist ft.aliasupdate ft.alter ft.create ft.cursor ft.dictadd ft.dictdel "
+    "ft.dictdump ft.dropindex ft.explain ft.explaincli ft.info ft.spellcheck ft.syndump ft.synupdate ft.tagvals"
+)
 # Rules cannot exclude a channel. These patterns match the names that do not start with __, as acl.HELLO_CHANNEL does.
 ORDINARY_CHANNELS = ("[^_]*", "_[^_]*")
 # PSUBSCRIBE needs &* or a rule that equals its pattern (ACLCheckChannelAgainstList in src/acl.c).
@@ -145,6 +153,7 @@ def build_declared_users(instance: Instance, cache_rules: str = "") -> list[acl.
                 rules,
                 digests=[_hash(password) for password in (user.password, user.previous_password) if password],
                 rules_by_series={name: text for name, text in older.items() if text != rules},
+                optional_commands=APPLICATION_MODULE_COMMANDS.split() if user.has_default_rules else [],
             )
         )
     return declared

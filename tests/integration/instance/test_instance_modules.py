@@ -1,10 +1,14 @@
 """Redis modules: those in the server's package, and those in redis_config."""
 
+import hashlib
+
+import local_services
 import pytest
+import redis
 import tally_module
 from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
 from ansible_collections.cistern.core.plugins.module_utils.redis.configuration import read_settings
-from local_deployment import Deployment
+from local_deployment import Deployment, ManagedInstance
 from local_host import ModuleFailed
 from messages import Message, raises
 
@@ -158,3 +162,91 @@ def test_start_guard_names_the_packaged_modules_in_its_recovery_command(packaged
     with packaged.host.activated():
         message = data_files.make_safety_copy(read_settings(packaged.config_file))
     assert message == Message("REDIS_DATA_KEPT", f"--loadmodule {packaged.host.path(tally_module.PACKAGED)}")
+
+
+def test_directive_that_a_module_has_only_in_a_cluster_is_applied_and_reset(network) -> None:
+    instance = Deployment(network, redis_mode="cluster").instances[0]
+    tally_module.install(instance.host)
+    instance.configure()
+    [directive] = instance.client().config_get("tally*threads")
+    for config, expected in (({directive: 4}, "4"), ({}, "1")):
+        instance.variables["redis_config"] = config
+        assert directive in str(instance.configure()["pending"])
+        # The role's restart would wait for a cluster.
+        instance.service.stop()
+        instance.configure()
+        assert instance.get_config(directive) == expected and converge(instance) == []
+    for config in ({directive: 10}, {directive + "s": 1}):
+        instance.variables["redis_config"] = config
+        with raises(ModuleFailed, "REDIS_CONFIG_REJECTED"):
+            instance.configure()
+
+
+# -- The default rules of an application's user
+
+APPLICATION = {"name": "app", "password": "of-the-application-0123"}
+
+
+def call_as_application(instance: ManagedInstance, *words: object) -> object:
+    return instance.client(username="app", password=instance.variables["redis_users"][0]["password"]).execute_command(
+        *words
+    )
+
+
+@pytest.fixture(params=["redis.conf", "aclfile"])
+def with_application(request: pytest.FixtureRequest, instance: ManagedInstance) -> ManagedInstance:
+    """A running instance without modules that has an application's user, in one of the two places."""
+    instance.variables |= {"redis_users": [APPLICATION], "redis_config": {}}
+    if request.param == "aclfile":
+        path, digest = instance.host.path("/etc/redis/users.acl"), hashlib.sha256(instance.password.encode())
+        path.write_text(f"user default on #{digest.hexdigest()} ~* &* +@all\n")
+        instance.variables["redis_config"] = {"aclfile": str(path)}
+    converge(instance)
+    return instance
+
+
+def test_application_gets_the_commands_of_a_module_while_it_is_loaded(with_application: ManagedInstance) -> None:
+    instance = with_application
+    tally_module.install(instance.host)
+    # The running server lacks the module, and must still accept the new password.
+    instance.variables["redis_users"] = [{**APPLICATION, "password": "another-of-the-application"}]
+    assert instance.configure()["pending"] and not instance.configure()["changed"]
+    assert call_as_application(instance, "PING")
+    instance.configure("restart")
+    assert call_as_application(instance, "FT.CREATE") is None and converge(instance) == []
+    with pytest.raises(redis.exceptions.NoPermissionError):
+        call_as_application(instance, "SEARCH.CLUSTERSET")
+
+    instance.variables["redis_packaged_modules"] = False
+    converge(instance)
+    assert list_modules(instance) == [] and call_as_application(instance, "PING") and converge(instance) == []
+
+
+def test_rollback_of_a_new_module_revokes_its_commands(with_application: ManagedInstance) -> None:
+    instance = with_application
+    tally_module.install(instance.host)
+    instance.variables["redis_config"] |= {"unixsocket": "/var/lib/redis/."}
+    with raises(ModuleFailed, "REDIS_CONFIG_ROLLED_BACK"):
+        converge(instance)
+    assert list_modules(instance) == [] and call_as_application(instance, "PING")
+
+
+def test_user_with_its_own_rules_gets_no_further_commands(packaged: ManagedInstance) -> None:
+    packaged.variables["redis_users"] = [{**APPLICATION, "rules": "~* +get +select +client +hello"}]
+    converge(packaged)
+    with pytest.raises(redis.exceptions.NoPermissionError):
+        call_as_application(packaged, "FT.CREATE")
+
+
+@pytest.mark.newest_server
+def test_application_can_use_vector_sets(network, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(local_services, "NEWEST", "redis")
+    [instance] = Deployment(network).instances
+    instance.variables["redis_users"] = [APPLICATION]
+    instance.configure()
+    assert call_as_application(instance, "VADD", "points", "VALUES", 2, 1, 0, "east") == 1
+    assert call_as_application(instance, "VSIM", "points", "VALUES", 2, 1, 1) == ["east"]
+    commands = instance.client().command_list(module="vectorset")
+    rules = instance.client().acl_getuser("app")["commands"]
+    assert len(commands) >= 13 and {f"+{name.lower()}" for name in commands} <= {*rules}
+    assert converge(instance) == []

@@ -119,12 +119,15 @@ def test_upgrade_keeps_the_keys(network, install, size, variables):
 
 @pytest.mark.newest_server
 def test_upgraded_replica_can_be_rolled_back_as_documented(network, install):
-    deployment = Deployment(network, 2, redis_mode="replication").converge()
+    # The newer release adds commands to this user's rules, which the older one would reject.
+    users = [{"name": "app", "password": "of-the-application-0123"}]
+    deployment = Deployment(network, 2, redis_mode="replication", redis_users=users).converge()
     primary, replica = deployment.instances
     primary.call("SET", "key", 1)
     install(deployment)
     deployment.configure()
     assert "UNIT_RESTART" in extract_codes(replica.configure("restart")["steps"])
+    assert "+vadd" in replica.client().acl_getuser("app")["commands"]
 
     install(deployment, find_program("redis-server"))
     with raises(ModuleFailed, "REDIS_DOWNGRADE_REFUSED", replica.name):

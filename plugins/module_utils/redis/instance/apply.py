@@ -13,7 +13,7 @@ from ...host.files import Diff
 from ...host.findings import Finding
 from ...host.interruption import require_active_run
 from ...host.steps import apply_steps, plan_copies, require_convergence
-from .. import configuration, connection, connection_checks, incomplete, topology
+from .. import acl, configuration, connection, connection_checks, incomplete, topology
 from ..connection import Link
 from ..restarts import REQUESTED
 from . import checks, health, persistence, restart_progress, retirement, rollback, steps, write_protection
@@ -119,6 +119,8 @@ def _converge(
         require_active_run()
         begin_changes()
         _apply(actions, Instance(spec, state, link))
+        if any(isinstance(step, steps.Restart) for step in actions) and not spec.force_restart:
+            _grant_new_commands(spec, state, link)
         if any(isinstance(step, steps.Start) for step in actions):
             from ..start_guard.state import read_state_file  # Only a start needs it.
 
@@ -135,6 +137,16 @@ def _converge(
     )
     # A standalone instance has no peers to wait for. Verify it now to save a module call.
     return _verify_standalone(spec, state, result) if link.client and not spec.deployment and not check_mode else result
+
+
+def _grant_new_commands(spec: InstanceSpec, before: InstanceState, link: Link) -> None:
+    """Grant the optional commands that a restart has added. The previous server could not save them to an ACL file."""
+    if before.acl_file and before.missing_commands:
+        instance = Instance(spec, replace(before, missing_commands=[]), link)
+        for user in spec.users:
+            if user.optional_commands:
+                acl.SetUser(user.name).apply(instance)
+        steps.SaveUsers(before.acl_file).apply(instance)
 
 
 def _is_restart_done(planned: list[InstanceStep], spec: InstanceSpec, state: InstanceState) -> bool:

@@ -14,11 +14,11 @@ from collections.abc import Container, Iterable, Mapping
 from ...host import certificate, fs, kernel, logrotate, versions
 from ...host.errors import ConfigRejected, Refused
 from .. import acl, configuration, flavors, modules, proxy, temporary_server
+from ..temporary_server import BUS_PROTECTION
 from .spec import InstanceSpec
 
 # The arguments of each line of one directive.
 Rows = list[list[str]]
-BUS_PROTECTION = "cluster-bus-port-protected-mode"
 
 
 def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
@@ -30,10 +30,12 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     expects_rule = not flavors.is_redis_installed() and flavors.is_packaged_log(log, "server")
     saved = _read_existing_config(spec.conf.path)
     users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: _read_saved_users(saved))
+    users = acl.remove_unsupported_acl_rules(users, flavors.read_installed_version())
+    available = _find_optional_commands(users, text, saved)
     return dataclasses.replace(
         spec,
         remove_users=[*spec.remove_users, *acl.list_deleted_users(saved, spec.users)],
-        users=acl.remove_unsupported_acl_rules(users, flavors.read_installed_version()),
+        users=[acl.grant_optional_commands(user, available) for user in users],
         conf=spec.conf.with_text(comment_out_defaults_set_by_includes(text, spec.baseline, spec.aliases)),
         baseline=configuration.split_lines(_remove_unsupported_directives("\n".join(spec.baseline), spec.since)),
         files=[
@@ -42,6 +44,18 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
         ],
         certificate=certificate.disable_rotation_unless_allowed(spec.certificate, spec.phase == "change"),
     )
+
+
+def _find_optional_commands(users: Iterable[acl.User], text: str, saved: str) -> list[str]:
+    """Return those of the users' optional commands that a server has with the redis.conf `text`."""
+    names = sorted({name for user in users for name in user.optional_commands})
+    if not names or not flavors.is_redis_installed():
+        return []
+    try:
+        return temporary_server.find_commands(text, names)
+    except (ConfigRejected, configuration.IncludeUnreadable, OSError, RuntimeError):
+        # The inspection reports a lasting cause. A brief one must not revoke the commands.
+        return [name for name in names if f"+{name}" in _read_saved_users(saved).split()]
 
 
 def _read_existing_config(path: str) -> str:

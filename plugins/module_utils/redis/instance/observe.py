@@ -373,6 +373,8 @@ def _add_acl_users(spec: InstanceSpec, state: InstanceState, client: Client | No
         state = _add_default_user(spec, state, client, existing[acl.DEFAULT].split())
     wanted, on_disk, running = dict(state.wanted), dict(state.on_disk or {}), dict(state.running or {})
     in_file = acl.parse_users(state.get_text(spec.conf.path))
+    optional = sorted({name for user in spec.users for name in user.optional_commands})
+    missing = runtime.list_missing_commands(client, optional) if client else []
     managed = acl.list_managed_users([*existing, *in_file], spec.users, spec.remove_users)
     for name in managed:
         key = acl.KEY + name
@@ -380,12 +382,14 @@ def _add_acl_users(spec: InstanceSpec, state: InstanceState, client: Client | No
         # With an ACL file, redis.conf contains no users.
         on_disk[key] = wanted[key] if state.acl_file else on_disk.get(key, "")
         is_comparable = state.running_version == state.version or name not in existing
-        running[key] = existing.get(name, "") if is_comparable else wanted[key]
+        differs = is_comparable and existing.get(name, "") != acl.remove_commands(wanted[key], missing)
+        running[key] = existing.get(name, "") if differs else wanted[key]
     return replace(
         state,
         wanted=wanted,
         on_disk=None if state.on_disk is None else on_disk,
         running=None if state.running is None else running,
+        missing_commands=missing,
         undeclared_users=acl.list_undeclared_users(
             {**in_file, **{name: rules.split(" ") for name, rules in existing.items()}}, managed
         ),

@@ -112,6 +112,9 @@ def build_rollback_files_for_restart(spec: InstanceSpec, state: InstanceState, c
     if "aclfile" in names:
         users = [] if running["aclfile"] else client.execute_command("ACL", "LIST")
         text = configuration.remove_directives(text, ["user"]) + "".join(f"{user}\n" for user in users)
+    if new["loadmodule"] != running["loadmodule"]:
+        # It also rejects ACL rules with that module's commands.
+        text = acl.remove_commands(text, state.missing_commands)
     return {**record.files, spec.conf.path: dataclasses.replace(conf, text=text)}
 
 

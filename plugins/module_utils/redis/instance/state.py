@@ -98,6 +98,8 @@ class InstanceState:
     acl_warnings: list[Finding] = field(default_factory=list)
     # The enabled users that the run neither manages nor removes.
     undeclared_users: list[str] = field(default_factory=list)
+    # The users' optional commands that the running server gets only with its restart.
+    missing_commands: list[str] = field(default_factory=list)
     # Whether the managed users in the ACL file are up to date. This matters only until a server uses the file.
     is_acl_file_current: bool = True
     # Whether the ACL file has a password for `default` that the running server no longer accepts.

@@ -62,7 +62,9 @@ class Instance:
 
     @property
     def users(self) -> list[acl.User]:
-        return self.spec.users
+        """The users with the rules that the running server accepts."""
+        missing = self.state.missing_commands
+        return [dataclasses.replace(user, rules=acl.remove_commands(user.rules, missing)) for user in self.spec.users]
 
     def execute_acl_command(self, *words: str) -> None:
         self.client.execute_command("ACL", *words)
