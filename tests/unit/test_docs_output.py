@@ -181,7 +181,7 @@ def variables(value):
         else:
             if ROLE_PREFIX.match(str(name)):
                 yield name
-            yield from variables({} if name == "cistern_groups" else below)
+            yield from variables({} if name in ("cistern_groups", "groups") else below)
 
 
 @blocks("yaml")
