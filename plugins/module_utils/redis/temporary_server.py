@@ -286,9 +286,14 @@ def _query_cluster_modules(text: str, declared: str) -> tuple[str, dict[str, str
     return "", {}
 
 
-def find_commands(text: str, names: Sequence[str]) -> list[str]:
-    """Return those of the commands `names` that a server with the modules of the inventory's redis.conf `text` has."""
+def find_module_commands(text: str, names: Sequence[str]) -> list[str]:
+    """Return the module commands among `names` that a server has with the inventory's redis.conf `text`.
+
+    Modules are built in only from Redis 8.0 on.
+    """
     lines = configuration.select_directives(_expand_includes(text), ("loadmodule",))
+    if not lines and versions.parse_series(flavors.read_installed_version()) < (8, 0):
+        return []
     missing = _query(lines, lambda client: runtime.list_missing_commands(client, names), declared=text)
     return [name for name in names if name not in missing]
 

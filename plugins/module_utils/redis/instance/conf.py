@@ -52,7 +52,7 @@ def _find_optional_commands(users: Iterable[acl.User], text: str, saved: str) ->
     if not names or not flavors.is_redis_installed():
         return []
     try:
-        return temporary_server.find_commands(text, names)
+        return temporary_server.find_module_commands(text, names)
     except (ConfigRejected, configuration.IncludeUnreadable, OSError, RuntimeError):
         # The inspection reports a lasting cause. A brief one must not revoke the commands.
         return [name for name in names if f"+{name}" in _read_saved_users(saved).split()]
