@@ -1,5 +1,5 @@
 # A coordinator and a worker, each with a standby. `repository` serves the packages, and runs the application's proxy and Prometheus.
-# Debian 13 is upgraded from PostgreSQL 15 to 17. The suite forky selects 17 and 18 with Citus 14, if Debian testing's 18 is recent enough.
+# Debian 13 is upgraded from PostgreSQL 15 to 17. The suite forky selects 17 and 18, if Debian testing's 18 is recent enough.
 all:
   vars:
     lab_network: citus-upgrade
@@ -13,8 +13,6 @@ all:
       vars:
         postgresql_version: "{{ {'trixie': '15', 'forky': '17'}[lab_suite] }}"
         postgresql_package_source: distribution
-        # tests/support/citus_archive.py records the series that it serves to the hosts.
-        citus_version: "{{ lookup('file', __lab_state ~ '/citus-series-' ~ lab_network, errors='ignore') or '13.4' }}"
         citus_apt_repository:
           uri: http://10.213.49.10:8099/archive
           suite: bookworm

@@ -8,8 +8,6 @@ all:
         citus_database: chat
         citus_user: chat_app
         citus_password: throw-away-4-of-molecule
-        # tests/support/citus_archive.py records the series that it serves to the hosts.
-        citus_version: "{{ lookup('file', __lab_state ~ '/citus-series-' ~ lab_network, errors='ignore') or '14.3' }}"
         postgresql_version: "18"
         postgresql_package_source: distribution
         citus_apt_repository:

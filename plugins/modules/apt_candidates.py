@@ -52,7 +52,7 @@ options:
     elements: dict
     required: true
     suboptions:
-      name: {description: Package name., type: str, required: true}
+      name: {description: Package name. A glob selects the package with the newest version., type: str, required: true}
       version: {description: Required version prefix. Empty accepts any version., type: str, default: ''}
       suggest_prefix:
         description: Prefix of the package names to suggest if the package is missing.

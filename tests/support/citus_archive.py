@@ -75,7 +75,7 @@ def main():
     [host] = apt_archive.read_hosts(args.inventory, "archive")
     print(citus_packages.format_notice([read_target(host)]), flush=True)
     versions = list(fetch_packages(host))
-    # The inventories read citus_version from this file.
+    # The tests that set citus_version read it from this file.
     series = versions[-1].rpartition(".")[0]
     (citus_packages.ROOT / f"lab/.state/citus-series-{host.vars['lab_network']}").write_text(series, encoding="utf-8")
     apt_archive.prepare_repository(host)

@@ -159,15 +159,18 @@ def build_stand_in_locally(target, directory):
     )
 
 
-def read_default_series() -> str:
-    defaults = (ROOT / "roles/citus/defaults/main.yml").read_text(encoding="utf-8")
-    return re.findall(r"^citus_version: '(.*)'", defaults, re.MULTILINE)[0]
+def list_series_in_directory(target: Target) -> list[str]:
+    """Return the series that a file:// source has for a target, oldest first. Other sources have none."""
+    uri, prefix = get_source(target).uri, f"postgresql-{target.postgresql}-citus-"
+    paths = _parse_file_uri(uri).rglob(f"{prefix}*.deb") if uri.startswith("file:") else ()
+    names = {path.name.partition("_")[0].removeprefix(prefix) for path in paths}
+    return sorted((name for name in names if re.fullmatch(r"\d+\.\d+", name)), key=_parse_version)
 
 
 def select_package(names: Iterable[str], origin: Source, target: Target) -> str:
     """Return the package to test among the names that a source offers. Raise NoPackageError if none is suitable.
 
-    CITUS_TEST_VERSION selects a series. Otherwise it is the role's default, else the newest before it, else the oldest.
+    CITUS_TEST_VERSION selects a series. Otherwise it is the newest, which the role would install.
     """
     prefix = f"postgresql-{target.postgresql}-citus-"
     required = os.environ.get("CITUS_TEST_VERSION")
@@ -178,8 +181,7 @@ def select_package(names: Iterable[str], origin: Source, target: Target) -> str:
         raise NoPackageError(
             f"[CITUS_PACKAGE_MISSING] {uri or 'The stand-in'} has no {prefix}{required or '*'} for {target.suite}."
         )
-    default = _parse_version(prefix + read_default_series())
-    return [offered[0], *(name for name in offered if _parse_version(name) <= default)][-1]
+    return offered[-1]
 
 
 def fetch_releases(origin, target, build_stand_in=build_stand_in_locally):

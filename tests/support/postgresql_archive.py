@@ -41,11 +41,15 @@ def main(inventory: str) -> None:
     suite, libraries = PREVIOUS[citus_archive.read_target(host).suite]
     target = citus_packages.Target("debian", suite, citus_packages.POSTGRESQL_BY_SUITE.get(suite, "15"))
     host.run(DOWNLOAD_SCRIPT.format(suite=suite, major=target.postgresql, libraries=libraries, pool=apt_archive.POOL))
-    newest = [*citus_archive.fetch_packages(host)][-1]
-    os.environ["CITUS_TEST_VERSION"] = newest.rpartition(".")[0]
-    citus_archive.publish_package(
-        host, citus_packages.fetch_releases(citus_packages.get_source(target), target)[newest]
-    )
+    # The cluster starts with the newest series that both versions have. It must keep it, although the new version may
+    # have a newer one.
+    old, new = map(citus_packages.list_series_in_directory, (target, citus_archive.read_target(host)))
+    if shared := [series for series in old if series in new]:
+        os.environ.setdefault("CITUS_TEST_VERSION", shared[-1])
+    version, path = [*citus_packages.fetch_releases(citus_packages.get_source(target), target).items()][-1]
+    citus_archive.publish_package(host, path)
+    os.environ["CITUS_TEST_VERSION"] = version.rpartition(".")[0]
+    citus_archive.publish_release(host, version)
 
 
 if __name__ == "__main__":

@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 from urllib.error import HTTPError
 from urllib.parse import urljoin
 
-from . import apt_sources, fs
+from . import apt_sources, fs, versions
 from .apt_sources import Source
 from .files import File
 from .findings import Finding
@@ -119,7 +119,7 @@ def download_host_lists(directory: str, names: Sequence[str]) -> list[str]:
     options = _prepare_lists(directory)
     only_packages = ["-o", "Acquire::Languages=none", "-o", "Acquire::Retries=1"]
     process = run_command("apt-get", *options, *only_packages, "--error-on=any", "update")
-    if process.returncode and not all(list_versions(options, name) for name in names):
+    if process.returncode and not all(find_package(options, name) for name in names):
         raise Missing(describe_apt_update_error(process.stderr, []).about("the host's own APT sources"))
     return options
 
@@ -180,8 +180,21 @@ def list_versions(options: Sequence[str], name: str, sources: Sequence[Source] =
     excluded = {
         apt_sources.locate(each.uri) for each in sources if not fnmatch.fnmatchcase(name, each.only_packages or "*")
     }
-    rows = [line.split("|") for line in run_command("apt-cache", *options, "madison", name).stdout.splitlines()]
+    lines = run_command("apt-cache", *options, "madison", name).stdout.splitlines()
+    # APT takes an unknown name for a pattern.
+    rows = [line.split("|") for line in lines if line.partition("|")[0].strip() == name]
     return list(dict.fromkeys(row[1].strip() for row in rows if apt_sources.locate(row[2].split()[0]) not in excluded))
+
+
+def find_package(options: Sequence[str], pattern: str, sources: Sequence[Source] = ()) -> tuple[str, list[str]] | None:
+    """Return (name, result of list_versions()) for a package name, or None if it is unavailable.
+
+    Among the packages that match a glob, the one with the newest version is selected.
+    """
+    prefix = re.split(r"[*?\[]", pattern)[0]
+    names = [pattern] if prefix == pattern else run_command("apt-cache", *options, "pkgnames", prefix).stdout.split()
+    found = [(name, list_versions(options, name, sources)) for name in sorted(fnmatch.filter(names, pattern))]
+    return max((each for each in found if each[1]), key=lambda each: versions.parse(each[1][0]), default=None)
 
 
 def choose_version(
@@ -193,7 +206,7 @@ def choose_version(
     Raises Missing if no version matches. The error lists the available versions or similar packages.
     """
     name, prefix = package.name, package.version
-    found = list_versions(options, name, sources) or list_versions(host_options, name, sources)
+    name, found = find_package(options, name, sources) or find_package(host_options, name, sources) or (name, [])
     matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
     if matching:
         return f"{name}={matching[0]}"
@@ -232,7 +245,7 @@ def find_candidates(query: Query) -> Candidates:
             errors = [check_host_entry(f"{directory}/listed", each) for each in entries if each.path != query.path]
             if errors and all(errors):
                 raise Missing(errors[0])
-        others = [each.name for each in query.packages if not list_versions(options, each.name, query.sources)]
+        others = [each.name for each in query.packages if not find_package(options, each.name, query.sources)]
         host_options = download_host_lists(f"{directory}/host", others) if others else []
         install = [choose_version(options, package, query.sources, host_options) for package in query.packages]
     installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()

@@ -46,6 +46,7 @@ from . import (
     major_upgrade,
     observation,
     proxies,
+    series,
     spec,
     targets,
 )
@@ -177,8 +178,8 @@ def find_version_mismatch(node: Node, installed: Mapping[str, Package]) -> str:
 
     Debian suffixes are ignored, so 13.2.1.citus-1 matches 13.2.1.
     """
-    for name, package in installed.items():
-        if name != node.package and re.fullmatch(rf"{re.escape(node.citus_package_prefix)}(-\d[\d.]*)?", name):
+    for name, package in series.select_citus_packages(node, installed).items():
+        if name != node.package:
             return f"{name} {package.version}"
     current = installed.get(node.package)
     if current and not re.match(rf"{re.escape(node.citus_version)}(\D|$)", current.version):
@@ -213,7 +214,8 @@ class _Hosts:
         lost: list[str] = []
         nodes, is_upgrading = self.cluster.nodes, self.request.operation == "citus_upgrade"
         stage = major_upgrade.find_stage(nodes, self.reports) if is_upgrading and not has_errors else ""
-        self.result = dataclasses.replace(self.result, major_upgrade=stage)
+        installed = series.find_installed_series(nodes, self.observed)
+        self.result = dataclasses.replace(self.result, major_upgrade=stage, citus_series=installed)
         # The other checks would describe the new version, which has no data until the upgrade has activated it.
         if unfinished := [*major_upgrade.refuse_other_runs(nodes, self.reports, is_upgrading)]:
             return unfinished, self.result
@@ -252,6 +254,7 @@ class _Hosts:
             ),
             *self._check_authority(etcd_reports, etcd_hosts - etcd_reports.keys()),
             *(self._check_citus_versions() if self.request.operation != "citus_upgrade" else ()),
+            *(() if has_errors or errors else self._check_series_is_known()),
             *self._report_failed_nodes(),
             *(() if self.request.operation else self._find_skipped_prerequisites()),
             *(() if self.request.operation or has_errors or errors else self._report_changed_variables()),
@@ -479,15 +482,25 @@ class _Hosts:
 
     def _check_citus_versions(self) -> Iterator[Finding]:
         """Yield an error if an installed Citus version differs from citus_version. Only an upgrade changes it."""
-        for node in self.cluster.nodes:
-            if node.host in self.reports and (other := find_version_mismatch(node, self._get_packages(node.host))):
+        newest = self.result.citus_series
+        for node in (each for each in self.cluster.nodes if each.host in self.reports):
+            if other := find_version_mismatch(node.with_series(newest), self._get_packages(node.host)):
+                wanted = node.citus_version or f"not set, and the newest series on any node is {newest}"
                 yield Finding(
                     "CITUS_UPGRADE_REQUIRED",
-                    f"is {node.citus_version}, but {node.host} has {other}",
-                    f"Run cistern.core.citus_upgrade -e cistern_target={self.cluster.database} to upgrade all nodes, "
-                    "or set `citus_version` to the installed version",
+                    f"is {wanted}, but {node.host} has {other}",
+                    f"Run cistern.core.citus_upgrade -e cistern_target={self.cluster.database} to upgrade all nodes"
+                    + (", or set `citus_version` to the installed version" if node.citus_version else ""),
                     node.declared.locate("citus_version"),
                 )
+
+    def _check_series_is_known(self) -> Iterator[Finding]:
+        """Yield an error if a node would get the newest series, although another node may have an older one."""
+        is_known = self.cluster.nodes[0].citus_version or self.result.citus_series
+        may_install = self.request.operation in ("", "citus_upgrade") and self.reports and not self.failed
+        others = [node.host for node in self.result.nodes if node.is_present and node.host not in self.reports]
+        if may_install and others and not is_known:
+            yield series.refuse_uninspected(others)
 
     def _report_failed_nodes(self) -> Iterator[Finding]:
         if skipped := [host for host in self.failing if self.results.get_status(self.register, host)]:

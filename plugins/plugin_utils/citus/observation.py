@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fnmatch
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -38,7 +39,7 @@ class Observation(CitusObservation):
 
 @dataclass(frozen=True)
 class Packages:
-    """The APT packages of a node."""
+    """The APT packages of a node. A name can be a glob."""
 
     required: list[str]
     # The PostgreSQL and Citus packages, and whether `apt-mark hold` must protect them from upgrades.
@@ -46,10 +47,11 @@ class Packages:
     hold: bool
 
     def find_missing(self, installed: Mapping[str, Package]) -> list[str]:
-        return [name for name in self.required if name not in installed]
+        return [name for name in self.required if not fnmatch.filter(installed, name)]
 
     def find_apt_hold_mismatches(self, installed: Mapping[str, Package]) -> list[str]:
-        return [name for name, package in installed.items() if name in self.held and package.hold != self.hold]
+        names = {name for pattern in self.held for name in fnmatch.filter(installed, pattern)}
+        return [name for name, package in installed.items() if name in names and package.hold != self.hold]
 
     def has_drift(self, installed: Mapping[str, Package]) -> bool:
         return bool(self.find_missing(installed) or self.find_apt_hold_mismatches(installed))

@@ -53,6 +53,8 @@ class CitusCheck:
     # The host that runs the final health check, or "" to skip it.
     verifier: str = ""
     # The remaining fields require the hosts' observations.
+    # The Citus series that the nodes have, or "" in a new cluster.
+    citus_series: str = ""
     # The hosts whose loss of data the operator has confirmed. They must be restored from a backup.
     lost: list[str] = field(default_factory=list)
     # The host that requests a switchover, and the hosts that the switchover leaves out because they do not serve.

@@ -109,7 +109,8 @@ def _check_is_known(name: str, version: str) -> Finding | None:
     )
     if format_series(version) in SERIES_WITH_KNOWN_SETTINGS or is_misspelling(name, KNOWN_SETTINGS):
         return error
-    problem = f"{error.problem} (PostgreSQL ignores it unless Citus {version} has it)"
+    release = f"Citus {version}" if version else "the installed Citus"
+    problem = f"{error.problem} (PostgreSQL ignores it unless {release} has it)"
     return dataclasses.replace(error, problem=problem).as_warning()
 
 

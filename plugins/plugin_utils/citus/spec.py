@@ -40,6 +40,8 @@ CA_FILE, CERTIFICATE_FILE, KEY_FILE = f"{TLS_DIR}/ca.crt", f"{TLS_DIR}/node.crt"
 # The common name in every certificate that the role's CA signs.
 COMMON_NAME = "citus-node"
 RENEWAL_DAYS = 30
+# Stands for the Citus series in a package name while it is unknown. It excludes suffixes such as -dbgsym.
+ANY_SERIES = "[0-9]*[0-9]"
 
 
 @dataclass(frozen=True)
@@ -153,9 +155,10 @@ class Node(Member):
     machine: Machine
     postgresql_version: str
     postgresql_package_source: str
+    # "" leaves the series to series.py. `package` is then a glob, until with_series() completes it.
     citus_version: str
-    # The name of the Citus package, without placeholders.
-    package: str
+    # citus_package, with its placeholders.
+    package_pattern: str
     package_hold: bool
     # {variable: value} for postgresql_apt_repository and citus_apt_repository; see repositories.describe().
     apt_repositories: dict[str, Variables]
@@ -249,6 +252,15 @@ class Node(Member):
     @property
     def may_restart(self) -> bool:
         return self.restart_policy == "rolling"
+
+    def with_series(self, series: str) -> Node:
+        """Return the node with this Citus series, unless it has a version already."""
+        return dataclasses.replace(self, citus_version=self.citus_version or series)
+
+    @property
+    def package(self) -> str:
+        """The name of the Citus package."""
+        return format_package_name(self.package_pattern, self.postgresql_version, self.citus_version)
 
     @property
     def server_packages(self) -> list[str]:
@@ -418,7 +430,7 @@ def read_node(variables: HostVariables) -> Node:
         postgresql_version=postgresql,
         postgresql_package_source=get("postgresql_package_source"),
         citus_version=citus,
-        package=format_package_name(get("citus_package"), postgresql, citus),
+        package_pattern=get("citus_package"),
         package_hold=get("citus_package_hold"),
         apt_repositories={name: get(name) for name in ("postgresql_apt_repository", "citus_apt_repository")},
         cluster=get("citus_instance"),
@@ -466,7 +478,7 @@ def format_series(version: str) -> str:
 
 def format_package_name(pattern: str, postgresql: str, citus: str) -> str:
     """Replace {postgresql} and {citus} in a package name with the PostgreSQL major version and the Citus series."""
-    return pattern.replace("{postgresql}", postgresql).replace("{citus}", format_series(citus))
+    return pattern.replace("{postgresql}", postgresql).replace("{citus}", format_series(citus) or ANY_SERIES)
 
 
 def _select_valid_parts(value: Unchecked, option: Variables, default: object = None) -> Unchecked:

@@ -15,7 +15,7 @@ from .spec import Node, format_series
 NAME = r"[a-z_][a-z0-9_]{0,62}"
 PATTERNS = (
     ("postgresql_version", r"\d\d", 'a major version such as "17", in quotes'),
-    ("citus_version", r"\d+\.\d+(\.\d+)?", 'a version such as "13.2" or "13.2.1", in quotes'),
+    ("citus_version", r"(\d+\.\d+(\.\d+)?)?", 'a version such as "13.2" or "13.2.1", in quotes'),
     ("citus_instance", r"[a-z0-9][a-z0-9_]*", "lowercase letters, digits and underscores"),
     ("citus_database", NAME, "lowercase letters, digits and underscores"),
     ("citus_locale", r"(C|[a-z]{2,3}_[A-Z]{2})\.UTF-8(@[a-z]+)?", "a UTF-8 locale such as en_US.UTF-8"),
@@ -47,8 +47,9 @@ REPOSITORY = ("uri", "suite", "components", "key")
 SUPPORTED_POSTGRESQL = {
     "12.0": range(14, 16),
     "12.1": range(14, 17),
-    **dict.fromkeys(("13.0", "13.1", "13.2", "13.3", "13.4"), range(15, 18)),
-    **dict.fromkeys(("14.0", "14.1", "14.2", "14.3"), range(16, 19)),
+    **dict.fromkeys(("13.0", "13.1", "13.2", "13.3", "13.4", "13.5", "13.6"), range(15, 18)),
+    **dict.fromkeys(("14.0", "14.1", "14.2", "14.3", "14.4"), range(16, 19)),
+    "15.0": range(17, 20),
 }
 
 

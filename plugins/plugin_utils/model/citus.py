@@ -26,6 +26,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "verifier": lambda variables: ClusterModel(variables).select_health_check_host(),
     "restart_targets": lambda variables: ClusterModel(variables).list_restart_targets(),
     "patroni_error": lambda variables: str(citus_package.check_patroni_candidate(ClusterModel(variables)) or ""),
+    "series_error": lambda variables: str(citus_package.check_offered_series(ClusterModel(variables)) or ""),
     "apt_query": lambda variables: citus_package.build_apt_query(ClusterModel(variables)),
     "packages": lambda variables: citus_package.plan_package_changes(ClusterModel(variables)),
     "observation": citus_observation.build_request,

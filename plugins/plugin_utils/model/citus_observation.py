@@ -67,7 +67,7 @@ def build_request(variables: HostVariables) -> Request:
 
 
 def _build_node_request(model: ServerModel) -> Request:
-    node, server, packages = model.node, model.build_server_spec(), citus_package.list_packages(model)
+    node, server, packages = model.node, model.build_server_spec(), citus_package.list_packages(model, model.node)
     if server.patroni:
         # The primaries are not known yet. citus_check ignores the refusals that do not apply to a standby.
         server = dataclasses.replace(server, patroni=dataclasses.replace(server.patroni, is_primary=True))
@@ -89,7 +89,7 @@ def _build_node_request(model: ServerModel) -> Request:
     return Request(
         node=server,
         citus_facts=FactsRequest(
-            packages=[*packages.required, f"{node.citus_package_prefix}*"],
+            packages=[*packages.required, *citus_package.list_citus_package_globs(node)],
             files=[SOURCES_FILE, citus_package.CREATECLUSTER_FILE, start_file, restore_marker],
             claims=model.check.claims.get(model.host),
         ),

@@ -16,7 +16,7 @@ from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.packages import Package
 from ...module_utils.host.repositories import Candidates, Query, WantedPackage
-from ..citus import changes, high_availability
+from ..citus import changes, high_availability, series, spec
 from ..citus.observation import Packages
 from ..common import certificates, repositories
 from ..common.repositories import Repository
@@ -69,8 +69,34 @@ def find_downgrades(upgrades: Mapping[str, Upgrade]) -> list[str]:
     ]
 
 
-def list_packages(model: ClusterModel) -> Packages:
-    node = model.node
+def list_citus_package_globs(node: spec.Node) -> list[str]:
+    """Return the globs that match Citus of any series, for any PostgreSQL version."""
+    return ["postgresql-*-citus*", spec.format_package_name(node.package_pattern, "*", "")]
+
+
+def _read_offered_series(offered: Candidates) -> str:
+    """`offered` is the result of build_apt_query(), which ends with Citus."""
+    return series.read_series(offered.install[-1].partition("=")[2])
+
+
+def check_offered_series(model: ClusterModel) -> Finding | None:
+    """Return an error if the nodes of a new cluster would get different series."""
+    offers = model.results.collect(Register.CITUS_OFFERED, Candidates)
+    return series.check_offers_agree({host: _read_offered_series(each) for host, each in offers.items()})
+
+
+def resolve_node(model: ClusterModel) -> spec.Node:
+    """Return the node with citus_version, or else the cluster's series, or else the one that APT has offered."""
+    node = model.node.with_series(model.validated.citus_series)
+    offered = model.results.get(Register.CITUS_OFFERED, Candidates)
+    return node.with_series(_read_offered_series(offered)) if offered else node
+
+
+def has_package_drift(model: ClusterModel) -> bool:
+    return list_packages(model, resolve_node(model)).has_drift(model.facts.packages)
+
+
+def list_packages(model: ClusterModel, node: spec.Node) -> Packages:
     # postgresql-common has a logrotate rule, but only recommends logrotate.
     names = [*node.server_packages, "python3-psycopg2", "python3-cryptography", "openssl", "logrotate"]
     # For HTTPS repositories, and for ss, which the doctor runs.
@@ -113,7 +139,7 @@ def _list_sources(model: ClusterModel) -> list[Source]:
 
 def build_apt_query(model: ClusterModel) -> Query:
     """Return the options of the module apt_candidates that look up the available PostgreSQL and Citus versions."""
-    node = model.node
+    node = resolve_node(model)
     postgresql, citus = node.server_packages
     packages = [
         WantedPackage(name=postgresql, suggest_prefix="postgresql-"),
@@ -130,10 +156,17 @@ def check_patroni_candidate(model: ClusterModel) -> Finding | None:
 
 def plan_package_changes(model: ClusterModel) -> PackageChanges:
     """The result is complete only after the module apt_candidates has looked up the available versions."""
-    installed, packages = model.facts.packages, list_packages(model)
+    node = resolve_node(model)
+    installed, packages = model.facts.packages, list_packages(model, node)
     offered = model.results.get(Register.CITUS_OFFERED, Candidates)
     candidates, missing = offered.install if offered else [], packages.find_missing(installed)
     upgrades = find_upgrades(candidates, installed)
+    # Each series has its own package, which replaces that of another series.
+    replaced = {
+        name: Upgrade(package.version, upgrades[node.package].candidate)
+        for name, package in series.select_citus_packages(node, installed).items()
+        if node.package in upgrades
+    }
     return PackageChanges(
         missing=missing,
         is_server_missing=any(name in missing for name in packages.held),
@@ -146,6 +179,6 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
         wrongly_held=packages.find_apt_hold_mismatches(installed),
         selection="hold" if packages.hold else "install",
         upgrades=upgrades,
-        downgrades=find_downgrades(upgrades),
+        downgrades=find_downgrades(upgrades | replaced),
         extensions=[name for name, each in model.report.database.extensions.items() if each.installed_version],
     )

@@ -10,6 +10,7 @@ from ...module_utils.citus.upgrade.spec import BackupJobs, UpgradeResult
 from ...module_utils.host.findings import Finding
 from ..citus.spec import format_series
 from ..common.results import Register
+from .citus_package import resolve_node
 from .citus_server import ServerModel
 
 
@@ -31,7 +32,7 @@ class UpgradeModel(ServerModel):
         node = self.node
         return UpgradeOptions(
             node=self.build_server_spec(),
-            citus_series=format_series(node.citus_version),
+            citus_series=format_series(resolve_node(self).citus_version),
             nodes=[each.location for each in self.nodes],
             restore_state=node.backup_state_dir,
             link=self.is_enabled("citus_upgrade_link"),
@@ -56,5 +57,5 @@ class UpgradeModel(ServerModel):
     def list_old_packages(self) -> list[str]:
         """Return the server packages of the version from which the node is being upgraded."""
         journal, prefix = self.report.upgrade, f"postgresql-{self.node.postgresql_version}"
-        names = self.node.server_packages
+        names = resolve_node(self).server_packages
         return [name.replace(prefix, f"postgresql-{journal.old_version}") for name in names] if journal else []

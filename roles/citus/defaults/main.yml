@@ -49,7 +49,7 @@ postgresql_package_source: pgdg  # noqa: var-naming[no-role-prefix]
 # A custom APT repository for PostgreSQL, such as a mirror.
 postgresql_apt_repository: {}  # noqa: var-naming[no-role-prefix]
 # Version of Citus.
-citus_version: '13.4'
+citus_version: ''
 # Name of the Citus package.
 citus_package: postgresql-{postgresql}-citus-{citus}
 # A custom APT repository for Citus, such as a mirror or an air-gapped copy. If empty, repos.citusdata.com is used.

@@ -50,11 +50,12 @@ argument_specs:
             elements: str
       citus_version:
         description:
-          - Version of Citus. A series such as V(13.4) installs its newest release, and V(13.4.0) installs exactly that release.
+          - Version of Citus. If empty, a new cluster gets the newest series in its repository, and an existing cluster keeps its series.
+          - A series such as V(14.4) installs its newest release, and V(14.4.1) installs exactly that release.
           - Only C(cistern.core.citus_upgrade) changes an installed version.
           - B(On change:) needs C(cistern.core.citus_upgrade).
         type: str
-        default: '13.4'
+        default: ''
       citus_package:
         description:
           - Name of the Citus package. C({postgresql}) is replaced by the PostgreSQL major version, and C({citus}) by the Citus series.

@@ -14,6 +14,14 @@
   check_mode: false
   when: __citus_packages.is_server_missing
 
+- name: Require the same Citus series on all nodes
+  ansible.builtin.assert:
+    that: __citus_series_error == ''
+    fail_msg: "{{ __citus_series_error }}"
+    quiet: true
+  vars: {__citus_series_error: "{{ lookup('cistern.core.spec', 'citus.series_error') }}"}
+  when: __citus_packages.is_server_missing
+
 - name: Add the repositories and their keys
   cistern.core.managed_files:
     files: "{{ __citus_packages.files }}"
@@ -27,7 +35,7 @@
   changed_when: "'Creating user' in __citus_user_created.stderr"
   when: __citus_packages.is_server_missing
 
-- name: "Install the packages of Citus {{ citus_version }}"
+- name: Install the packages
   cistern.core.apt:
     name: "{{ __citus_packages.install }}"
     state: present

@@ -25,7 +25,7 @@ done
 architecture=$(dpkg --print-architecture)
 index=dists/noble/main/binary-$architecture
 mkdir -p package/DEBIAN ubuntu/pool "ubuntu/$index"
-for version in 13.2.1 13.2.9 13.2.10 14.0.0; do
+for version in 12.1.9 13.2.1 13.2.9 13.2.10; do
     printf '%s\n' "Package: postgresql-15-citus-${version%.*}" "Version: $version.citus-1" \
         "Architecture: $architecture" 'Maintainer: Test <test@example.com>' 'Description: test' > package/DEBIAN/control
     dpkg-deb --build package ubuntu/pool
@@ -147,11 +147,9 @@ def test_vendor_without_a_package_causes_a_fallback_unless_real_citus_is_require
         confirm_source(source, target, {"CITUS_TEST_REQUIRE_REAL": "1"})
 
 
-@pytest.mark.parametrize(
-    ("default", "expected"), [("14.0", ["14.0.0"]), ("13.2", NEWEST), ("13.4", NEWEST), ("12.1", NEWEST)]
-)
-def test_series_is_the_default_of_the_role_or_the_nearest_that_the_source_has(vendor, monkeypatch, default, expected):
-    monkeypatch.setattr(citus_packages, "read_default_series", lambda: default)
+@pytest.mark.parametrize(("requested", "expected"), [("", NEWEST), ("12.1", ["12.1.9"])])
+def test_series_is_the_requested_one_or_else_the_newest(vendor, monkeypatch, requested, expected):
+    monkeypatch.setenv("CITUS_TEST_VERSION", requested)
     assert list(fetch_releases(select_source({}, vendor), TARGET)) == expected
 
 

@@ -105,10 +105,11 @@ def test_max_connections_covers_clients_plus_the_connections_from_all_citus_node
 
 
 def test_packages_have_the_declared_version_and_apt_hold_state(node):
-    series = ".".join(node.vars["citus_version"].split(".")[:2])
+    version = node.vars["citus_version"] or node.value("SELECT citus_version() AS v").split()[1]
+    series = ".".join(version.split(".")[:2])
     package = node.vars["citus_package"].format(postgresql=node.vars["postgresql_version"], citus=series)
     installed = node.host.package(package)
-    assert installed.is_installed and installed.version.startswith(node.vars["citus_version"])
+    assert installed.is_installed and installed.version.startswith(version)
     held = node.run("apt-mark showhold").split()
     wanted = {f"postgresql-{node.vars['postgresql_version']}", package} if node.vars["citus_package_hold"] else set()
     assert {name for name in held if name.startswith("postgresql-")} == wanted
@@ -117,7 +118,7 @@ def test_packages_have_the_declared_version_and_apt_hold_state(node):
     file = f"/etc/needrestart/conf.d/cistern-citus-{node.vars['citus_instance']}.conf"
     assert node.run(f"perl -e '{perl_script}' {file} {node.unit}")
     library = node.value("SELECT citus_version() AS v")
-    assert library.startswith(f"Citus {node.vars['citus_version']}")
+    assert library.startswith(f"Citus {version}")
     assert (
         node.rows(
             "SELECT name FROM pg_available_extensions WHERE name LIKE 'citus%' AND installed_version <> default_version"

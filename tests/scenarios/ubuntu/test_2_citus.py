@@ -53,7 +53,7 @@ def cluster(inventory, inventories, all_instances, run):
 
 def test_cluster_matches_the_inventory(cluster, run):
     for node in cluster.nodes.values():
-        assert node.value("SELECT citus_version() AS v").startswith("Citus 14.")
+        assert node.value("SELECT citus_version() AS v").startswith("Citus ")
         assert node.value("SELECT version() AS v").startswith("PostgreSQL 18.")
     checked = run("site", options=["--check"])
     assert checked.changed == 0, checked.output

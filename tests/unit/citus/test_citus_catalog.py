@@ -23,7 +23,7 @@ def validate(**values):
 
 
 def resolve(observed=None, **play):
-    results = {"db1": {"__citus_check": CHECK, "__citus_observed": observed or {}}}
+    results = {"db1": {"__citus_check": CHECK, "__citus_validated": CHECK, "__citus_observed": observed or {}}}
     play = {**citus_specs.NAMES, "citus_password": "application password", "citus_ca_dir": "/nonexistent", **play}
     return local_role.resolve_host_variables("citus", "db1", {"db1": {}}, {"citus": ["db1"]}, results, **play)
 

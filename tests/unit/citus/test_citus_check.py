@@ -29,7 +29,7 @@ def validate(observed=None, hosts=HOSTS, variables=None, **request):
     """Return (error codes, result). `observed` is {host: observation}; the other hosts are new."""
     results = {host: (observed or {}).get(host, dump_observation({"metadata": Metadata()})) for host in hosts}
     registers = {host: {"__citus_observed": result} for host, result in results.items()}
-    inventory = citus_specs.build_inventory(hosts, registers=registers, **variables or {})
+    inventory = citus_specs.build_inventory(hosts, registers=registers, citus_version="13.4", **variables or {})
     register = None if observed is None else Register.CITUS_OBSERVED
     findings, result = check.validate(inventory[next(iter(hosts))], check.Request(observed=register, **request))
     return [finding.code for finding in findings if finding.is_critical], result

@@ -132,7 +132,7 @@ def test_citus_node_endpoint_defaults_to_the_host_address_and_port_5432():
         ("14.0", ["16", "17", "18"]),
         ("14.2", ["16", "17", "18"]),
         ("14.9", None),
-        ("15.0", None),
+        ("15.0", ["17", "18", "19"]),
     ],
 )
 def test_lists_supported_postgresql_versions(version, takes):

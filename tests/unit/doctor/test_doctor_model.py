@@ -53,7 +53,7 @@ def test_citus_paths_follow_the_version_and_cluster_name():
         data_dir="/var/lib/postgresql/17/main",
         config_dir="/etc/postgresql/17/main",
         certificates=["/etc/ssl/cistern-citus/node.crt", "/etc/ssl/cistern-citus/ca.crt"],
-        packages=["postgresql-17", "postgresql-17-citus-13.4"],
+        packages=["postgresql-17", "postgresql-17-citus-[0-9]*[0-9]"],
         nodes=[Node("a", "192.0.2.1", 5433)],
         memberships={
             **{name: [] for name in ("chat_app", "cistern-pgbouncer", "cistern-read-only", "cistern-read-write")},

@@ -124,6 +124,14 @@ def lists():
     shutil.rmtree(directory)
 
 
+def test_glob_selects_the_package_with_the_newest_version(archive, lists):
+    source = archive.source()
+    options, wanted = lists(source), package("cistern-test-15-citus-[0-9]*[0-9]")
+    assert repositories.choose_version(options, wanted, [source]) == "cistern-test-15-citus-13.2=13.2.10.citus-1"
+    with raises(repositories.Missing, "APT_PACKAGE_UNAVAILABLE"):
+        repositories.choose_version(options, package("cistern-test-16-citus-[0-9]*[0-9]"), [source])
+
+
 def package(name="cistern-test-15-citus-13.2", version=""):
     return WantedPackage(name, "cistern-test-15-citus", version)
 

@@ -12,7 +12,11 @@ accepts_setting_removed_in_later_citus:
 
 accepts_unknown_future_citus_version:
   # The supported PostgreSQL versions are unknown, so the package's dependencies decide.
-  common: {postgresql_version: '19', citus_version: '15.0'}
+  common: {postgresql_version: '29', citus_version: '25.0'}
+  hosts: {c: }
+
+accepts_any_postgresql_without_citus_version:
+  common: {postgresql_version: '29'}
   hosts: {c: }
 
 ignores_unused_apt_repository:
@@ -75,10 +79,10 @@ rejects_managed_settings:
     - [CITUS_SETTING_MANAGED, output_plugin_libraries, citus_host_config, '[c]']
 
 rejects_postgresql_too_new_for_citus:
-  common: {postgresql_version: '18'}
+  common: {postgresql_version: '18', citus_version: '13.4'}
   hosts: {c: null, w: null}
   errors:
-    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.4', '15, 16, 17', 18, citus_version 14.3]
+    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.4', '15, 16, 17', 18, citus_version 14.4]
 
 rejects_postgresql_too_old_for_citus:
   common: {postgresql_version: '14', citus_version: '13.2.1'}
@@ -87,7 +91,7 @@ rejects_postgresql_too_old_for_citus:
     - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, 13.2.1, '15, 16, 17', 14, citus_version 12.1, '[c]']
 
 rejects_postgresql_unsupported_by_any_citus_series:
-  common: {postgresql_version: '13'}
+  common: {postgresql_version: '13', citus_version: '13.4'}
   hosts: {c: }
   errors:
     - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '13.4', '15, 16, 17', 13, '[c]']
@@ -100,6 +104,7 @@ rejects_setting_of_newer_citus:
     - [CITUS_SETTING_TOO_NEW, citus.enable_recurring_outer_join_pushdown, citus_config, '13.2', citus_version, 13.0.5, '[c]']
 
 rejects_setting_removed_from_citus:
+  common: {citus_version: '13.4'}
   hosts: {c: {says: {citus_config: {citus.gone_setting: 1}}}}
   errors:
     - [CITUS_SETTING_REMOVED, citus.gone_setting, citus_config, '13.1', citus_version, '13.4', '[c]']
@@ -162,7 +167,7 @@ suggests_all_compatible_citus_series:
   common: {postgresql_version: '16', citus_version: '12.0'}
   hosts: {c: }
   errors:
-    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '12.0', '14, 15', 16, citus_version 12.1, '13.4', '14.3', '[c]']
+    - [CITUS_POSTGRESQL_UNSUPPORTED, postgresql_version, '12.0', '14, 15', 16, citus_version 12.1, '13.6', '14.4', '[c]']
 
 warns_about_unlisted_settings_of_a_newer_citus:
   hosts: {c: {says: {citus_version: '15.0', postgresql_version: '19', citus_config: {citus.shard_cuont: 8, citus.zzz: 1}}}}

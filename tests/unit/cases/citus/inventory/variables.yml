@@ -27,7 +27,7 @@ errors_include_file_and_line:
     - [CITUS_DISTRIBUTION_COLUMN_REQUIRED, citus_tables, 'hosts.yml:1', users, '[c]']
 
 explicit_default_values_do_not_count_as_differences:
-  hosts: {c: {says: {citus_database: chat, citus_max_client_connections: '100'}}, w: {says: {citus_version: '13.4'}}}
+  hosts: {c: {says: {citus_database: chat, citus_max_client_connections: '100'}}, w: {says: {citus_version: ''}}}
 
 mismatch_error_names_only_the_node_that_differs:
   hosts:
