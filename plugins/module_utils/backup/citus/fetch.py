@@ -6,9 +6,9 @@ import contextlib
 import os
 from collections.abc import Iterator
 
-from ...citus import client
+from ...citus import client, extension
 from ...citus.restore.points import FetchRequest, FetchResult
-from ...host import fs
+from ...host import fs, versions
 from ...host.findings import Finding
 from ..errors import BackupFailed
 from ..pgbackrest import PgBackRest, Stanza
@@ -49,6 +49,9 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
             database = foreign.rename_database(trial, config.deployment) if request.roles else config.deployment
             if request.locale:
                 _check_locale(trial.read_locale(), request.locale)
+            if request.addresses:
+                with trial.database() as session:
+                    _check_citus_series(extension.list_mismatches(session), config.deployment)
             restored = trial.inspect_data()
             _check_restored_node(restored, request.group)
             is_foreign = bool(request.source) or database != config.deployment
@@ -105,6 +108,22 @@ def _check_locale(restored: str | None, wanted: str) -> None:
                 f"Restore it to a cluster that was created with citus_locale: {restored!r}",
             )
         )
+
+
+def _check_citus_series(mismatches: list[extension.Mismatch], database: str) -> None:
+    """The restore updates an extension from an older series, if the installed package has the scripts for that."""
+    for each in mismatches:
+        if each.is_newer or not each.has_path:
+            needed, installed = map(versions.extract_upstream, (each.installed, each.available))
+            raise BackupFailed(
+                Finding(
+                    "RESTORE_CITUS_MISMATCH",
+                    f"the backup has {each.name} {needed!r}, which the installed version {installed} cannot open",
+                    f"First run cistern.core.citus_upgrade -e cistern_target={database} -e citus_version={needed}"
+                    if each.is_newer
+                    else f"Restore it to a cluster that was created with citus_version: {needed!r}",
+                )
+            )
 
 
 def _check_restored_node(restored: RestoredData, group: int | None) -> None:
