@@ -28,6 +28,7 @@ OVERRIDES = {
     "module_utils.doctor.machine.collect_machine_state": make_machine_state,
     "module_utils.doctor.redis.SAMPLE_SECONDS": 0,
     "module_utils.doctor.service.query_redis_updates": dict,
+    "module_utils.doctor.service.query_redis_series": dict,
 }
 # CPU usage and clock differences are meaningless without a sampling interval and a controller.
 LIMITS = variables.load_limits({**RELAXED_THRESHOLDS, "cpu_ratio": float("inf"), "clock_skew_seconds": float("inf")})

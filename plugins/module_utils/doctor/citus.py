@@ -138,6 +138,7 @@ def collect_node_state(
             for address in server.addresses
         },
         updates=packages.query_package_updates(server.packages),
+        series=packages.query_newer_series(server.packages),
         certificates={path: service.read_certificate_file(path) for path in server.certificates},
         data=data,
         metadata=metadata,

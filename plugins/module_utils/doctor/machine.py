@@ -12,7 +12,7 @@ import time
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
-from ..host import exporters, facts, fs, kernel, logrotate, memory, systemd
+from ..host import exporters, facts, fs, kernel, logrotate, memory, packages, systemd
 from ..host.logs import read_command_output
 
 KERNEL_SETTINGS = ("vm.overcommit_memory", "transparent_hugepage", "net.core.somaxconn")
@@ -24,6 +24,19 @@ AUXILIARY_UNITS = ("cistern-cache-*", "cistern-*-backup*", "cistern-certificates
 SERVER_CGROUP = r"/((?:patroni@|postgresql@|cistern-pgbouncer-|cistern-etcd|cistern-\w+-proxy)[\w.-]*\.service)$"
 # Services without an inspection of their own.
 PROXIES_AND_ETCD = ("cistern-*-proxy.service", "cistern-pgbouncer-*.service", "cistern-etcd.service")
+# {package: a unit file that exists if Cistern uses the package on this machine}, apart from the servers' packages.
+PROGRAM_UNITS = {
+    "patroni": "patroni@*.service.d/cistern.conf",
+    "etcd-server": "cistern-etcd.service",
+    "pgbouncer": "cistern-pgbouncer-*",
+    "pgbackrest": "cistern-citus-backup-*",
+    "restic": "cistern-redis-backup-*",
+    "haproxy": "cistern-*-proxy.service",
+    **{
+        unit.removesuffix(".service"): f"{unit}.d/cistern.conf"
+        for unit in (*exporters.UNITS, "prometheus.service", "prometheus-alertmanager.service")
+    },
+}
 # From <sys/timex.h>: the clock is not synchronized.
 STA_UNSYNC = 0x40
 OOM_KILL_PATTERN = r"oom-kill|Out of memory: Killed|killed by the OOM killer"
@@ -83,6 +96,8 @@ class MachineState:
     frozen: dict[str, list[int]] = field(default_factory=dict)
     # {unit: the file that an upgrade has replaced since it started}, for PROXIES_AND_ETCD.
     replaced: dict[str, str] = field(default_factory=dict)
+    # Of the packages in PROGRAM_UNITS.
+    updates: dict[str, packages.Update] = field(default_factory=dict)
 
 
 def collect_machine_state(directories: Iterable[str], logs: Iterable[str] = ()) -> MachineState:
@@ -102,7 +117,12 @@ def collect_machine_state(directories: Iterable[str], logs: Iterable[str] = ()) 
         unrotated=logrotate.explain_unrotated(filter(fs.lexists, logs)),
         frozen=find_frozen_processes(),
         replaced={unit: state.replaced for unit, state in running.items() if state.replaced},
+        updates=packages.query_package_updates(list_used_programs()),
     )
+
+
+def list_used_programs(directory: str = "/etc/systemd/system") -> list[str]:
+    return [name for name, pattern in PROGRAM_UNITS.items() if fs.glob(f"{directory}/{pattern}")]
 
 
 def find_frozen_processes(proc: str = "/proc") -> dict[str, list[int]]:

@@ -159,6 +159,7 @@ def collect_instance_state(server: RedisServer, sockets: list[service.Socket]) -
         sockets=service.select_sockets(sockets, server.port, unit),
         installed=flavors.read_installed_version(),
         updates=service.query_redis_updates(),
+        series=service.query_redis_series(),
         certificates={path: service.read_certificate_file(path) for path in server.certificates},
         last_backup=read_last_backup(server.backup_state_dir) if server.backup_state_dir else None,
         may_write=machine.is_writable_by(server.directory, flavors.USER),

@@ -87,6 +87,8 @@ class ServiceState:
     # By "address port", for the addresses in the inventory.
     endpoints: dict[str, Attempt] = field(default_factory=dict)
     updates: dict[str, packages.Update] = field(default_factory=dict)
+    # The newer series that are not among the updates.
+    series: dict[str, packages.Update] = field(default_factory=dict)
     # By path.
     certificates: dict[str, CertificateFile] = field(default_factory=dict)
 
@@ -139,6 +141,10 @@ def query_redis_updates() -> dict[str, packages.Update]:
     """Return the pending updates of this machine's Redis or Valkey packages."""
     flavor = flavors.LOCAL
     return packages.query_package_updates([flavor.server, flavor.sentinel, f"{flavor.name}-tools"])
+
+
+def query_redis_series() -> dict[str, packages.Update]:
+    return packages.query_newer_series([flavors.LOCAL.server])
 
 
 def list_listening_sockets() -> list[Socket]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import importlib.util
+import itertools
 import os
 import re
 import subprocess
@@ -10,7 +11,7 @@ import sys
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from . import fs
+from . import fs, versions
 from .findings import Finding
 
 
@@ -28,6 +29,23 @@ class Update:
     offered: str
     # Whether the update includes a version from a suite named *-security.
     security: bool
+    # The newest upstream release of the installed series, if its repository has no such suite to mark security fixes.
+    patch: str = ""
+
+
+@dataclass(frozen=True)
+class _Offer:
+    """A version in the table of `apt-cache policy`."""
+
+    version: str
+    priority: int
+    is_candidate: bool
+    # Such as "http://deb.debian.org/debian bookworm/main amd64 Packages".
+    sources: list[str]
+
+
+# The end of a name such as postgresql-17 or postgresql-17-citus-14.4. Each series of these has its own package.
+SERIES_SUFFIX = r"(?<=-)\d[\d.]*$"
 
 
 def query_installed_packages(names: Iterable[str]) -> dict[str, Package]:
@@ -63,18 +81,78 @@ def explain_unknown_package_versions(names: Sequence[str]) -> str:
 
 
 def query_package_updates(names: Sequence[str]) -> dict[str, Update]:
-    """Return the installed packages whose apt candidate is newer, according to the current package lists."""
-    policies = dict(re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names), re.MULTILINE))
+    """Return the installed packages whose apt candidate is newer, according to the current package lists.
+
+    A name can be a glob.
+    """
+    installed = query_installed_packages(names) if names else {}
+    pending = {
+        name: [*itertools.dropwhile(lambda each: not each.is_candidate, offers)]
+        for name, offers in _list_newer_offers([*installed]).items()
+        if name in installed
+    }
+    unmarked = _list_sources_without_security_suite() if any(pending.values()) else set()
     updates = {}
-    for name, installed in query_installed_packages(names).items():
-        summary, _sep, table = policies.get(name, "").partition("Version table:")
-        offered = "".join(re.findall(r"Candidate: (\S+)", summary))
-        # apt lists the versions newest first, each followed by its sources, and marks the installed one with ***.
-        _excluded, is_newer, sources = table.partition("\n *** ")[0].partition(f"\n     {offered} ")
-        if offered and is_newer:
-            is_security = bool(re.search(r"^ +-?\d+ \S+ \S+-security/", sources, re.MULTILINE))
-            updates[name] = Update(installed.version, installed.hold, offered, is_security)
+    for name, offers in pending.items():
+        if offers:
+            version = installed[name].version
+            is_security = any(re.match(r"\S+ \S+-security/", source) for each in offers for source in each.sources)
+            # APT installs a version with a priority up to 100, such as a backport, only on request.
+            releases = (each.version for each in offers if each.priority > 100 and {*each.sources} <= unmarked)
+            patch = next((each for each in releases if _is_patch(name, version, each)), "")
+            updates[name] = Update(version, installed[name].hold, offers[0].version, is_security, patch)
     return updates
+
+
+def _is_patch(name: str, installed: str, offered: str) -> bool:
+    is_same_series = re.search(SERIES_SUFFIX, name) or versions.parse_series(offered) == versions.parse_series(
+        installed
+    )
+    return bool(is_same_series) and versions.parse(offered) > versions.parse(installed)
+
+
+def query_newer_series(names: Sequence[str]) -> dict[str, Update]:
+    """Return the newest series of the installed packages, if it has another package name or a pin excludes it."""
+    installed = query_installed_packages(names) if names else {}
+    families = {name: _list_other_series(name) if re.search(SERIES_SUFFIX, name) else [name] for name in installed}
+    offers = _list_newer_offers([name for family in families.values() for name in family])
+    found = {}
+    for name, package in installed.items():
+        candidates = [each.version for each in offers.get(name, []) if each.is_candidate]
+        reachable = max(map(versions.parse_series, [package.version, *candidates]))
+        offered = [each.version for other in families[name] for each in offers.get(other, [])]
+        # Debian's versions of prereleases have the form 19~beta1-1.
+        newest = max((each for each in offered if "~" not in each.partition("-")[0]), key=versions.parse, default="")
+        if versions.parse_series(newest) > reachable:
+            found[name] = Update(package.version, package.hold, newest, security=False)
+    return found
+
+
+def _list_other_series(name: str) -> list[str]:
+    prefix = re.sub(SERIES_SUFFIX, "", name)
+    return [each for each in _list_package_names(prefix) if each != name and re.sub(SERIES_SUFFIX, "", each) == prefix]
+
+
+def _list_newer_offers(names: Sequence[str]) -> dict[str, list[_Offer]]:
+    """Return each package's versions above the installed one, newest first."""
+    offers = {}
+    for name, policy in re.findall(r"^(\S+):\n((?: .*\n)+)", _run_apt_policy(names) if names else "", re.MULTILINE):
+        summary, _sep, table = policy.partition("Version table:\n")
+        # apt lists the versions newest first, each followed by its sources, and marks the installed one with ***.
+        rows = re.findall(r"^ {5}(\S+) (-?\d+).*\n((?: {6}.*\n)*)", table.partition(" *** ")[0], re.MULTILINE)
+        offers[name] = [
+            _Offer(version, int(priority), f"Candidate: {version}\n" in summary, re.findall(r" -?\d+ (.*)", sources))
+            for version, priority, sources in rows
+        ]
+    return offers
+
+
+def _list_sources_without_security_suite() -> set[str]:
+    """Return the sources whose publisher, the field Origin, has no suite named *-security on this host."""
+    found = re.findall(r"^ *-?\d+ (.*)\n +release (.*)", _run_apt_policy([]), re.MULTILINE)
+    origins = {source: "".join(re.findall(r"(?:^|,)o=([^,]*)", release)) for source, release in found}
+    marking = {origin for source, origin in origins.items() if "-security/" in source.partition(" ")[2]}
+    return {source for source, origin in origins.items() if origin not in marking}
 
 
 def query_first_candidate(names: Sequence[str]) -> tuple[str, str]:
@@ -94,7 +172,15 @@ def query_first_candidate(names: Sequence[str]) -> tuple[str, str]:
 
 
 def _run_apt_policy(names: Sequence[str]) -> str:
-    command = ["apt-cache", "policy", *names]
+    return _run_apt_cache("policy", *names)
+
+
+def _list_package_names(prefix: str) -> list[str]:
+    return _run_apt_cache("pkgnames", prefix).split()
+
+
+def _run_apt_cache(*arguments: str) -> str:
+    command = ["apt-cache", *arguments]
     environment = {**os.environ, "LC_ALL": "C"}
     return subprocess.run(command, capture_output=True, text=True, check=False, env=environment).stdout
 

@@ -51,6 +51,7 @@ def collect_findings(case: Diagnosis) -> list[DoctorFinding]:
         for each in module.collect_findings(case)
         if (each.code, each.subject) not in reported
     ]
+    own = [each.as_warning() if each.is_critical and case.hosts[each.subject].only_monitors else each for each in own]
     found = [uninspected.evaluate(case, each, shared + own) for each in shared + own]
     return [*map(_describe_controller_error, case.controller_errors), *order_by_cause(case, found)]
 

@@ -136,6 +136,8 @@ class HostServices:
     # The Redis deployments of the application, or "", and of the proxy.
     application: str = ""
     proxied: list[str] = field(default_factory=list)
+    # Whether the host runs only Prometheus and Alertmanager, on which no client depends.
+    only_monitors: bool = False
 
     @property
     def uses(self) -> list[str]:

@@ -46,6 +46,8 @@ from .citus_proxy import CitusProxy
 from .redis_backup import Backup
 from .redis_proxy import RedisProxy
 
+SERVING = ("redis", "redis_sentinel", "citus", "citus_etcd", "app")
+
 
 @dataclass(frozen=True)
 class _Validation:
@@ -100,6 +102,7 @@ class Doctor(Client):
             env_path=variables.get_valid("app_env_path", {"type": "str"}) if host in self.groups["app"] else "",
             application=self._find_application_deployment(host) if host in self.groups["app"] else "",
             proxied=self._list_proxied_deployments(host) if host in self.groups["app"] else [],
+            only_monitors=host in self.groups["monitoring"] and not any(host in self.groups[name] for name in SERVING),
         )
 
     def _find_application_deployment(self, host: str) -> str:

@@ -14,12 +14,12 @@ from local_redis import PASSWORD
 LOCAL = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
 
 
-def run_doctor(directory, group="redis", **variables):
+def run_doctor(directory, group="redis", others=None, **variables):
     """Run the playbook on one local host, over an earlier report. Return (exit code, {code: finding}, hosts)."""
     inventory, report = directory / "hosts.yml", directory / "report.json"
     report.write_text(json.dumps({"findings": [], "hosts": {}}))
     variables = {**LOCAL, f"{group}_password": PASSWORD, "doctor_json": str(report), **variables}
-    inventory.write_text(json.dumps({group: {"hosts": {"cache1": None}, "vars": variables}}))
+    inventory.write_text(json.dumps({group: {"hosts": {"cache1": None}, "vars": variables}, **(others or {})}))
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", inventory, "cistern.core.doctor"]
     done = subprocess.run(command, cwd=ROOT, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=120)
     print(done.stdout, done.stderr)
@@ -69,3 +69,11 @@ def test_failure_before_the_inspection_replaces_the_previous_report(tmp_path, gr
     code, findings, hosts = run_doctor(tmp_path, group, **variables)
     assert (code, list(findings), hosts) == (2, ["DOCTOR_INCOMPLETE"], {})
     assert error in str(findings["DOCTOR_INCOMPLETE"]["evidence"])
+
+
+@pytest.mark.parametrize("is_monitored", [True, False])
+def test_doctor_inspects_the_group_monitoring_only_if_it_is_cisterns(tmp_path, is_monitored):
+    others = {"monitoring": {"hosts": {"metrics1": {**LOCAL, "ansible_host": "127.0.0.2"}}}}
+    others["all"] = {"vars": {"cistern_monitoring": is_monitored}}
+    _code, _findings, hosts = run_doctor(tmp_path, others=others)
+    assert hosts == dict.fromkeys(["cache1", "metrics1"] if is_monitored else ["cache1"], "inspected")

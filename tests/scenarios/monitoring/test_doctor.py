@@ -75,7 +75,7 @@ def test_doctor_passes_a_healthy_deployment_and_changes_nothing(diagnose, all_in
     assert found.code == 0 and found.critical == set(), found.output
     # Whether the distribution's packages are patched is outside the collection's control.
     # test_exposure.py covers the exporters.
-    expected = {"REDIS_SECURITY_UPDATE_AVAILABLE", "MONITORING_EXPORTER_EXPOSED"}
+    expected = {"REDIS_SECURITY_UPDATE_AVAILABLE", "HOST_SECURITY_UPDATE_AVAILABLE", "MONITORING_EXPORTER_EXPOSED"}
     assert {name for name, _host in found.of("warning")} <= expected, found.output
     assert found.document["hosts"][prometheus_host.name] == "inspected"
     assert read_state(hosts) == before

@@ -30,7 +30,8 @@ def test_doctor_reports_no_problem(playbook, inventory, app_env, tmp_path):
     found = doctor_run.run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert found.code == 0 and found.critical == set(), found.output
     # systemd's IP filter has no effect in containers. The monitoring scenario checks this warning.
-    assert {name for name, _host in found.of("warning")} <= {"MONITORING_EXPORTER_EXPOSED"}, found.output
+    expected = {"MONITORING_EXPORTER_EXPOSED", "HOST_SECURITY_UPDATE_AVAILABLE"}
+    assert {name for name, _host in found.of("warning")} <= expected, found.output
 
 
 def test_rolling_restart_switches_over_and_loses_no_writes(all_instances, playbook, load, primary):

@@ -23,6 +23,8 @@ from .spec import BASE_LOCALE, ServerSpec
 from .state import ServerState
 
 READY_SECONDS, CREATE_SECONDS = 60, 600
+# dpkg rewrites this file when it installs a version. The package's own files keep the time of its build.
+PATRONI_PACKAGE_LIST = "/var/lib/dpkg/info/patroni.list"
 
 
 def get_old_data_directory_prefix(state: ServerState) -> str:
@@ -112,10 +114,11 @@ def restart_through_patroni_or_roll_back(server: Server) -> None:
         # Patroni keeps trying to start the server.
         patroni.wait_until_ready()
         raise _make_rollback_error(error) from error
-    # PostgreSQL inherits Patroni's sandbox, which may differ from the one that Patroni would get now.
+    # PostgreSQL inherits Patroni's sandbox, which may differ from the one that Patroni would get now. Nothing else
+    # restarts Patroni after an update of its package.
     started = systemd.read_unit_state(patroni.spec.unit).started
     drop_in = sandbox.format_drop_in_path(patroni.spec.unit)
-    if server.state.blocked_paths or files.is_any_modified_after([drop_in], started):
+    if server.state.blocked_paths or files.is_any_modified_after([drop_in, PATRONI_PACKAGE_LIST], started):
         patroni.restart_service()
 
 

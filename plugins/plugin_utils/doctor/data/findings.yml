@@ -42,6 +42,8 @@ __doctor_findings:
     severity: critical
     topic: Hosts
     means: "the host could not be inspected: no Python, no sudo, or a timeout; a warning after a timeout if its clients work"
+  HOST_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Hosts, means: another program that Cistern installs has an update that can contain security fixes}
+  HOST_UPGRADE_AVAILABLE: {severity: note, topic: Hosts, means: another program that Cistern installs has a newer package}
   HOST_PATHS_UNSAFE: {severity: critical, topic: Hosts, means: the host was not inspected because a service user has replaced a path with a link}
   MACHINE_MEMORY_LOW: {severity: warning, topic: Hosts, means: the machine is almost out of memory}
   MEMORY_OOM_KILL: {severity: warning, topic: Hosts, means: the OOM killer has killed a process in the last 24 hours}
@@ -124,8 +126,9 @@ __doctor_findings:
   REDIS_DRIFT: {severity: note, topic: Connection refused, means: the running configuration differs from redis.conf}
   REDIS_RESTART_PENDING: {severity: warning, topic: Connection refused, means: the server has not been restarted since an upgrade}
   REDIS_VERSIONS_DIFFER: {severity: warning, topic: Connection refused, means: the instances of a deployment run different versions}
-  REDIS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Connection refused, means: a security update is available}
+  REDIS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Connection refused, means: an update that can contain security fixes is available}
   REDIS_UPGRADE_AVAILABLE: {severity: note, topic: Connection refused, means: a newer package is available}
+  REDIS_SERIES_AVAILABLE: {severity: note, topic: Connection refused, means: the repositories have a newer series than APT would install}
 
   # Authentication
   REDIS_PASSWORD_REFUSED: {severity: critical, topic: Authentication error, means: the server rejects the inventory's password}
@@ -495,8 +498,9 @@ __doctor_findings:
   CITUS_BACKUP_UNREADABLE: {severity: warning, topic: Database, means: a primary cannot read the backup repository}
   CITUS_NOT_ENABLED: {severity: warning, topic: Database, means: the unit does not start at boot}
   CITUS_RESTART_PENDING: {severity: warning, topic: Database, means: the server has not been restarted since an upgrade}
-  CITUS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Database, means: a security update for PostgreSQL is available}
+  CITUS_SECURITY_UPDATE_AVAILABLE: {severity: warning, topic: Database, means: an update of PostgreSQL or Citus that can contain security fixes is available}
   CITUS_UPGRADE_AVAILABLE: {severity: note, topic: Database, means: a newer PostgreSQL or Citus package is available}
+  CITUS_SERIES_AVAILABLE: {severity: note, topic: Database, means: the repositories have a newer Citus series or major version of PostgreSQL}
   CITUS_SHARDS_MISSING: {severity: critical, topic: Database, means: a node lacks some of its shards, fails_run: true}
   CITUS_NODE_DATA_LOST: {severity: critical, topic: Database, means: a worker that should have shards is empty, fails_run: true}
   CITUS_COORDINATOR_DATA_LOST: {severity: critical, topic: Database, means: the coordinator has lost the shard map, fails_run: true}

@@ -1,70 +1,168 @@
-"""Report pending updates of the Redis and Citus packages. Pure.
+"""Report pending updates and newer series of the programs that Cistern installs. Pure.
 
-A version that the inventory excludes is not reported, because the playbooks would not accept it.
+An update that the inventory excludes is not reported, because the playbooks would not accept it.
 """
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from dataclasses import replace
 
-from ....module_utils.doctor.service import ServerState, ServiceState
+from ....module_utils.doctor.service import ServerState
 from ....module_utils.host import versions
 from ....module_utils.host.packages import Update
 from ...common.hostvars import Machine
 from ...redis.packages import matches_pin
 from ...redis.spec import Instance, Sentinel
-from ..diagnosis import Diagnosis, DoctorFinding, Part, quote_shell_argument
+from ..diagnosis import Diagnosis, DoctorFinding, quote_shell_argument
 
 
 def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
+    yield from _check_redis(case)
+    yield from _check_citus(case)
+    yield from _check_other_programs(case)
+    yield from _check_series(case)
+
+
+def _check_redis(case: Diagnosis) -> Iterator[DoctorFinding]:
     # The instances and the Sentinel of a machine share its packages.
     machines: dict[Machine, list[tuple[Instance | Sentinel, ServerState]]] = {}
     for _part, server, state in case.iter_servers():
         machines.setdefault(case.hosts[server.name].machine, []).append((server, state))
     for servers in machines.values():
         server, state = servers[0]
-        pending = _select_valid_updates(state)
+        pending = _select_valid_updates(state.updates)
         if pending and all(matches_pin(each.offered, server.version) for each in pending.values()):
             fix = _format_redis_fix(case, [each.name for each, _state in servers], server, pending)
-            yield _describe_updates(case, Part.REDIS, server.name, pending, fix)
+            yield _describe_updates(case, "REDIS", "Redis", server.name, pending, fix)
+
+
+def _check_citus(case: Diagnosis) -> Iterator[DoctorFinding]:
     for host, node, citus in case.iter_citus_nodes():
         # citus_version does not apply to the PostgreSQL package.
         pending = {
             name: each
-            for name, each in _select_valid_updates(citus).items()
-            if re.fullmatch(r"postgresql-\d+", name) or matches_pin(each.offered, node.citus_version)
+            for name, each in _select_valid_updates(citus.updates).items()
+            if _is_postgresql(name) or matches_pin(each.offered, node.citus_version)
         }
         if pending:
-            fix = case.format_playbook_command(
-                "citus_upgrade", f"-e {quote_shell_argument(f'cistern_target={node.database}')}"
+            fix = case.format_playbook_command("citus_upgrade", _format_target(node.database))
+            yield _describe_updates(case, "CITUS", "PostgreSQL or Citus", host, pending, fix)
+
+
+def _check_other_programs(case: Diagnosis) -> Iterator[DoctorFinding]:
+    """The fix for a warning installs no other update, which could be a new series."""
+    for host, machine in case.iter_machines():
+        updates = _select_valid_updates(machine.updates)
+        for is_urgent in (True, False):
+            if pending := {name: each for name, each in updates.items() if _is_urgent(each) == is_urgent}:
+                commands = _list_install_commands(case, host, pending)
+                # The doctor reports the pending restart of etcd, PgBouncer and HAProxy afterwards.
+                if units := sorted(name for name in pending if name.startswith("prometheus")):
+                    commands.append(_format_on_host(case, host, f"systemctl try-restart {' '.join(units)}"))
+                if "patroni" in pending:
+                    nodes = (
+                        name
+                        for name, each in case.hosts.items()
+                        if each.citus and each.machine == case.hosts[host].machine
+                    )
+                    commands += [case.format_playbook_command("citus_restart", _format_target(name)) for name in nodes]
+                yield _describe_updates(case, "HOST", ", ".join(sorted(pending)), host, pending, " && ".join(commands))
+
+
+def _check_series(case: Diagnosis) -> Iterator[DoctorFinding]:
+    """Report each deployment once. A new series needs a decision, so the fix is a dry run."""
+    reported: set[str] = set()
+    for host, instance, state in case.iter_instances():
+        if (newer := _select_valid_updates(state.series)) and instance.deployment not in reported:
+            reported.add(instance.deployment)
+            fix = _format_dry_run(case, "redis", instance.deployment, newer[min(newer)])
+            text = "A newer Redis series is available; see docs/redis/upgrade.md."
+            yield case.make_finding("REDIS_SERIES_AVAILABLE", host, text, _format_versions(newer), fix)
+    for host, node, citus in case.iter_citus_nodes():
+        if newer := _select_valid_updates(citus.series):
+            # Citus comes first, because a newer PostgreSQL may require it.
+            update = next((each for name, each in newer.items() if not _is_postgresql(name)), None)
+            fix = _format_dry_run(case, "citus", node.database, update) if update else ""
+            text = (
+                "A newer Citus series is available; see docs/citus/upgrade.md."
+                if update
+                else "A newer major version of PostgreSQL is available; see docs/citus/major-upgrade.md."
             )
-            yield _describe_updates(case, Part.CITUS, host, pending, fix)
+            yield case.make_finding("CITUS_SERIES_AVAILABLE", host, text, _format_versions(newer), fix)
+            return
 
 
-def _select_valid_updates(state: ServiceState) -> dict[str, Update]:
-    """Return the updates whose names and versions follow Debian Policy 5.6. Ansible evaluates those in a fix."""
+def _is_postgresql(name: str) -> bool:
+    return bool(re.fullmatch(r"postgresql-\d+", name))
+
+
+def _is_urgent(update: Update) -> bool:
+    return update.security or bool(update.patch)
+
+
+def _select_valid_updates(updates: Mapping[str, Update]) -> dict[str, Update]:
+    """Return the updates whose names and versions follow Debian Policy 5.6. Ansible evaluates those in a fix.
+
+    A release of the installed series takes precedence over a newer series.
+    """
+    preferred = {name: replace(each, offered=each.patch or each.offered) for name, each in updates.items()}
     return {
         name: each
-        for name, each in state.updates.items()
+        for name, each in preferred.items()
         if re.fullmatch(r"[a-z0-9][a-z0-9.+-]*", name) and re.fullmatch(r"[0-9][A-Za-z0-9.+~:-]*", each.offered)
     }
 
 
-def _describe_updates(case: Diagnosis, part: Part, host: str, pending: Mapping[str, Update], fix: str) -> DoctorFinding:
-    evidence = {name: f"{pending[name].version} -> {pending[name].offered}" for name in sorted(pending)}
+def _format_versions(pending: Mapping[str, Update]) -> dict[str, str]:
+    return {name: f"{pending[name].version} -> {pending[name].offered}" for name in sorted(pending)}
+
+
+def _describe_updates(
+    case: Diagnosis, prefix: str, program: str, host: str, pending: Mapping[str, Update], fix: str
+) -> DoctorFinding:
+    code = f"{prefix}_SECURITY_UPDATE_AVAILABLE"
     if any(each.security for each in pending.values()):
-        text = f"A security update for {part.value} is available."
-        return case.make_finding(f"{part.name}_SECURITY_UPDATE_AVAILABLE", host, text, evidence, fix)
-    text = f"A newer {part.value} package is available."
-    return case.make_finding(f"{part.name}_UPGRADE_AVAILABLE", host, text, evidence, fix)
+        text = f"A security update for {program} is available."
+    elif any(each.patch for each in pending.values()):
+        text = f"A new release of {program} may contain security fixes, which its repository does not mark."
+    else:
+        code, text = f"{prefix}_UPGRADE_AVAILABLE", f"A newer package of {program} is available."
+    return case.make_finding(code, host, text, _format_versions(pending), fix)
+
+
+def _format_target(name: str) -> str:
+    return f"-e {quote_shell_argument(f'cistern_target={name}')}"
+
+
+def _format_dry_run(case: Diagnosis, product: str, target: str, update: Update) -> str:
+    option = f"-e {product}_version={versions.to_text(versions.parse_series(update.offered))}"
+    return case.format_playbook_command(f"{product}_upgrade", _format_target(target), option, "--check")
+
+
+def _format_on_host(case: Diagnosis, host: str, command: str) -> str:
+    return f"ansible {case.inventory} {quote_shell_argument(host)} --become -a {quote_shell_argument(command)}"
+
+
+def _list_install_commands(case: Diagnosis, host: str, pending: Mapping[str, Update]) -> list[str]:
+    # Plain apt-get would prompt about redis.conf, and restart every server at once without a switchover.
+    names = " ".join(f"{name}={pending[name].offered}" for name in sorted(pending))
+    commands = [
+        "env SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes "
+        f"--allow-change-held-packages -o Dpkg::Options::=--force-confold {names}"
+    ]
+    if held := sorted(name for name, each in pending.items() if each.hold):
+        # An update removes the hold.
+        commands.append(" ".join(["apt-mark hold", *held]))
+    return [_format_on_host(case, host, command) for command in commands]
 
 
 def _format_redis_fix(
     case: Diagnosis, hosts: list[str], first: Instance | Sentinel, pending: Mapping[str, Update]
 ) -> str:
     """Return the commands that update the machine of `hosts` and restart its servers."""
-    inventory, host = case.inventory, quote_shell_argument(first.name)
+    inventory = case.inventory
     package = pending[min(pending)]
     series = versions.parse_series(package.offered)
     if series != versions.parse_series(package.version) and isinstance(first, Instance):
@@ -72,18 +170,7 @@ def _format_redis_fix(
         target = quote_shell_argument(f"cistern_target={first.deployment}")
         version = "" if first.version else f" -e redis_version={versions.to_text(series)}"
         return f"ansible-playbook {inventory} cistern.core.redis_upgrade -e {target}{version}"
-    # Plain apt-get would prompt about redis.conf, and restart every server at once without a switchover.
-    names = " ".join(f"{name}={pending[name].offered}" for name in sorted(pending))
-    install = (
-        "env SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes "
-        f"--allow-change-held-packages -o Dpkg::Options::=--force-confold {names}"
-    )
-    commands = [f"ansible {inventory} {host} --become -a {quote_shell_argument(install)}"]
-    if held := sorted(name for name, each in pending.items() if each.hold):
-        # An update removes the hold.
-        commands.append(
-            f"ansible {inventory} {host} --become -a {quote_shell_argument(' '.join(['apt-mark hold', *held]))}"
-        )
+    commands = _list_install_commands(case, first.name, pending)
     limit = quote_shell_argument(",".join(case.list_linked_hosts(hosts)))
     commands.append(f"ansible-playbook {inventory} cistern.core.redis -e redis_restart_policy=rolling --limit {limit}")
     return " && ".join(commands)

@@ -423,3 +423,20 @@ citus-upgrade-available:
         citus:
           updates:
             postgresql-17-citus-13.0: {version: 13.0.3.citus-1, offered: 13.0.4.citus-1, security: false, hold: false}
+
+citus-series-available:
+  fires:
+    have:
+      db1:
+        citus:
+          series:
+            postgresql-17: {version: 17.6-1, offered: 18.1-1, security: false, hold: true}
+            postgresql-17-citus-13.4: {version: 13.4.0.citus-1, offered: 15.0.0.citus-1, security: false, hold: true}
+    findings:
+      - db1 CITUS_SERIES_AVAILABLE
+    finding:
+      severity: note
+      evidence: [[17.6-1, 18.1-1], [13.4.0.citus-1, 15.0.0.citus-1]]
+      fix: ansible-playbook -i inventories/staging cistern.core.citus_upgrade -e cistern_target=chat -e citus_version=15.0 --check
+  quiet:
+    have: {db1: {citus: {series: {}}}}

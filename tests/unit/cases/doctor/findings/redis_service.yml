@@ -807,3 +807,63 @@ redis-data-incomplete:
       message: [200]
   quiet:
     have: {redis2: {redis: {loss: null}}}
+
+redis-series-available:
+  fires:
+    want: {hosts: {redis2: {redis_version: '7.0'}}}
+    have:
+      redis2: &newer_series
+        redis:
+          series:
+            redis-server: {version: '6:7.0.15-1rl1', offered: '6:8.10.1-1rl1', security: false, hold: true}
+      redis3: *newer_series
+    findings:
+      - redis2 REDIS_SERIES_AVAILABLE
+    finding:
+      severity: note
+      evidence: [[redis-server, '6:7.0.15-1rl1', '6:8.10.1-1rl1']]
+      fix: ansible-playbook -i inventories/staging cistern.core.redis_upgrade -e cistern_target=cache -e redis_version=8.10 --check
+  quiet:
+    have: {redis2: {redis: {series: {}}}}
+
+host-upgrade-available:
+  fires:
+    have:
+      redis2:
+        machine:
+          updates:
+            prometheus-node-exporter: {version: 1.5.0-1, offered: 1.9.0-1, security: false, hold: false}
+            restic: {version: 0.14.0-1, offered: 0.18.0-1, security: false, hold: false}
+    findings:
+      - redis2 HOST_UPGRADE_AVAILABLE
+    finding:
+      severity: note
+      evidence: [[restic, 0.14.0-1, 0.18.0-1]]
+      fix: >-
+        ansible -i inventories/staging redis2 --become
+        -a 'env SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages
+        -o Dpkg::Options::=--force-confold prometheus-node-exporter=1.9.0-1 restic=0.18.0-1'
+        && ansible -i inventories/staging redis2 --become -a 'systemctl try-restart prometheus-node-exporter'
+  quiet:
+    have: {redis2: {machine: {updates: {}}}}
+
+host-security-update-available:
+  fires:
+    have:
+      redis2:
+        machine:
+          updates:
+            haproxy: {version: 2.6.12-1, offered: 2.6.12-1+deb12u1, security: true, hold: false}
+            restic: {version: 0.14.0-1, offered: 0.18.0-1, security: false, hold: false}
+    findings:
+      - redis2 HOST_SECURITY_UPDATE_AVAILABLE
+      - redis2 HOST_UPGRADE_AVAILABLE
+    finding:
+      severity: warning
+      evidence: [[haproxy, 2.6.12-1, 2.6.12-1+deb12u1]]
+      fix: >-
+        ansible -i inventories/staging redis2 --become
+        -a 'env SYSTEMD_OFFLINE=1 NEEDRESTART_SUSPEND=1 DEBIAN_FRONTEND=noninteractive apt-get install --yes --allow-change-held-packages
+        -o Dpkg::Options::=--force-confold haproxy=2.6.12-1+deb12u1'
+  quiet:
+    have: {redis2: {machine: {updates: {}}}}
