@@ -1,12 +1,14 @@
 ---
 # Setting names of Citus and its columnar storage. PostgreSQL rejects unknown settings, but accepts any name that contains a dot.
 # `since` is the Citus series that added a setting, and `until` the first series without it.
-# From the sources of 12.1, 13.0, 13.1, 13.2 and 14.0 (src/backend/distributed/shared_library_init.c, src/backend/columnar).
+# From the sources of 12.1, 13.0, 13.1, 13.2, 13.6, 14.0, 14.4 and 15.0 (src/backend/distributed/shared_library_init.c, src/backend/columnar).
 __citus_settings:
   citus.all_modifications_commutative: {}
+  citus.allow_aggregate_worker_combine_on_internal_types: {since: '15.0'}
   citus.allow_modifications_from_workers_to_replicated_tables: {}
   citus.allow_nested_distributed_execution: {}
   citus.allow_unsafe_constraints: {}
+  citus.allow_unsafe_insert_select_pushdown: {since: '13.4'}
   citus.allow_unsafe_locks_from_workers: {}
   citus.background_task_queue_interval: {}
   citus.check_available_space_before_move: {}
@@ -42,13 +44,17 @@ __citus_settings:
   citus.enable_manual_metadata_changes_for_user: {}
   citus.enable_metadata_sync: {}
   citus.enable_non_colocated_router_query_pushdown: {}
+  citus.enable_or_clause_arm_pruning: {since: '14.3'}
   citus.enable_outer_joins_with_pseudoconstant_quals_pre_pg17: {}
+  citus.enable_prepared_statement_caching: {since: '15.0'}
+  citus.enable_procedure_transaction_skip: {since: '13.4'}
   citus.enable_recurring_outer_join_pushdown: {since: '13.2'}
   citus.enable_repartition_joins: {}
   citus.enable_repartitioned_insert_select: {}
   citus.enable_router_execution: {}
   citus.enable_schema_based_sharding: {}
   citus.enable_single_hash_repartition_joins: {}
+  citus.enable_sorted_merge: {since: '14.3'}
   citus.enable_stat_counters: {since: '13.1'}
   citus.enable_statistics_collection: {}
   citus.enable_unique_job_ids: {}
@@ -57,6 +63,8 @@ __citus_settings:
   citus.enable_version_checks: {}
   citus.enforce_foreign_key_restrictions: {}
   citus.enforce_object_restrictions_for_local_objects: {}
+  citus.executor_batch_size: {since: '14.3'}
+  citus.executor_chunk_size: {since: '14.3'}
   citus.executor_slow_start_interval: {}
   citus.explain_all_tasks: {}
   citus.explain_analyze_sort_method: {}
@@ -91,9 +99,13 @@ __citus_settings:
   citus.max_rebalancer_logged_ignored_moves: {}
   citus.max_shared_pool_size: {}
   citus.max_worker_nodes_tracked: {}
+  citus.metadata_replay_owner: {since: '13.5'}
+  citus.metadata_replay_protection: {since: '13.5'}
+  citus.metadata_sync_cache_flush_interval: {since: '15.0'}
   citus.metadata_sync_interval: {}
   citus.metadata_sync_mode: {}
   citus.metadata_sync_retry_interval: {}
+  citus.metadata_sync_set_batch_size: {since: '15.0'}
   citus.mitmfifo: {}
   citus.multi_shard_modify_mode: {}
   citus.multi_task_query_log_level: {}

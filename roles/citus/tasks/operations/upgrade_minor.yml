@@ -96,6 +96,21 @@
           | zip(__citus_versions.query_result | map(attribute='result')) | map('join', ' ') | join('; ') }}. Run the upgrade again.
         success_msg: "All nodes have {{ __citus_versions.query_result[0].result }}"
 
+    # Some series change the metadata of existing tables, which requires the new version on all nodes.
+    - name: Finish the upgrade of the Citus metadata
+      community.postgresql.postgresql_query:
+        query: CALL pg_catalog.citus_finish_citus_upgrade()
+        login_db: "{{ citus_database }}"
+        login_unix_socket: "{{ __citus_node.socket_dir }}"
+        login_port: "{{ citus_port }}"
+        autocommit: true
+      become: true
+      become_user: postgres
+      # Without pipelining, becoming an unprivileged user requires the acl package.
+      vars: {ansible_pipelining: true}
+      environment: "{{ __citus_local_session }}"
+      changed_when: false
+
 - name: Check the health of the cluster
   ansible.builtin.import_tasks: ../verify.yml
   vars:
