@@ -4,7 +4,7 @@
 #
 #   ansible-playbook -i inventories/<environment> cistern.core.citus_upgrade -e cistern_target=<database>
 #
-# Set the new citus_version first. Page: docs/citus/upgrade.md.
+# Without citus_version, the cluster keeps its series. Page: docs/citus/upgrade.md.
 # After a change of postgresql_version, add -e cistern_confirm=<database> to upgrade all nodes together with pg_upgrade.
 # Variables: citus_upgrade_link, citus_upgrade_rehearse. Page: docs/citus/major-upgrade.md.
 # Tags: citus, citus_upgrade, citus_install, citus_configure, citus_topology, citus_tables, citus_backup, monitoring.

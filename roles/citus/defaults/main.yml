@@ -48,7 +48,7 @@ postgresql_version: '17'  # noqa: var-naming[no-role-prefix]
 postgresql_package_source: pgdg  # noqa: var-naming[no-role-prefix]
 # A custom APT repository for PostgreSQL, such as a mirror.
 postgresql_apt_repository: {}  # noqa: var-naming[no-role-prefix]
-# Version of Citus.
+# Version of Citus. If empty, a new cluster gets the newest series in its repository, and an existing cluster keeps its series.
 citus_version: ''
 # Name of the Citus package.
 citus_package: postgresql-{postgresql}-citus-{citus}
