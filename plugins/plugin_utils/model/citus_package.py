@@ -92,10 +92,6 @@ def resolve_node(model: ClusterModel) -> spec.Node:
     return node.with_series(_read_offered_series(offered)) if offered else node
 
 
-def has_package_drift(model: ClusterModel) -> bool:
-    return list_packages(model, resolve_node(model)).has_drift(model.facts.packages)
-
-
 def list_packages(model: ClusterModel, node: spec.Node) -> Packages:
     # postgresql-common has a logrotate rule, but only recommends logrotate.
     names = [*node.server_packages, "python3-psycopg2", "python3-cryptography", "openssl", "logrotate"]

@@ -270,7 +270,7 @@ class ServerModel(ClusterModel):
         statuses = (self.results.get_status(Register.CITUS_CONFIGURED, host) for host in self.play_hosts)
         has_database_drift = observation.has_database_drift(report.database, self.node.user, self.observers)
         return Provisioning(
-            needs_packages=is_present and citus_package.has_package_drift(self),
+            needs_packages=is_present and citus_package.list_packages(self, self.node).has_drift(facts.packages),
             needs_configuration=is_present and (report.differs or report.tls.renewal is not None),
             needs_patroni=is_present and report.member is not None and not report.member.is_managed,
             may_have_new_primaries=any(result.changed for result in self.configured.values()) or bool(pending),

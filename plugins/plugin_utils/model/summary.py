@@ -135,6 +135,8 @@ def _format_citus_summary(inventory: Inventory, problems: Sequence[Finding]) -> 
     from ..citus.groups import select_primaries
     from ..citus.observation import Observation
     from ..citus.result import CitusCheck
+    from ..citus.series import select_citus_packages
+    from ..citus.spec import read_node
 
     cluster = inventory.results.require(Register.CITUS_CHECK, CitusCheck)
     nodes, observed = [node for node in cluster.nodes if node.is_present], {}
@@ -145,9 +147,8 @@ def _format_citus_summary(inventory: Inventory, problems: Sequence[Finding]) -> 
             observed[node.host] = observation
     installed = {
         versions.extract_upstream(package.version)
-        for each in observed.values()
-        for name, package in each.node_facts.packages.items()
-        if "citus" in name
+        for host, each in observed.items()
+        for package in select_citus_packages(read_node(inventory[host]), each.node_facts.packages).values()
     }
     if not any(installed):
         return []

@@ -33,6 +33,7 @@ def update_extensions(node, directory, repair):
     """Run the task with `repair` in place of the model's statement. Return the output."""
     tasks = yaml.safe_load((ROOT / "roles/citus/tasks/operations/upgrade_minor.yml").read_text())
     [task] = [each for each in tasks if each["name"].startswith("Update the extensions")]
+    [finish] = [each for block in tasks for each in block.get("block", []) if each["name"].startswith("Finish")]
     arguments = task["community.postgresql.postgresql_query"]
     arguments["query"] = ["{{ repair }}" if "citus.access_repair" in each else each for each in arguments["query"]]
     (directory / "repair.sql").write_text(repair)
@@ -46,7 +47,8 @@ def update_extensions(node, directory, repair):
         "__citus_local_session": {"PGOPTIONS": LOCAL_DDL},
         "__citus_packages": {"extensions": node.value("SELECT array_agg(extname::text) FROM pg_extension")},
     }
-    play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": variables, "tasks": [task]}
+    play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": variables}
+    play["tasks"] = [task, finish]
     (directory / "play.yml").write_text(yaml.dump([play]))
     return plays.Play([f"{directory}/play.yml", "-i", "localhost,"]).communicate(300)[0]
 
@@ -58,4 +60,5 @@ def test_update_of_the_extension_commits_only_with_the_repair_of_access(node, tm
     for changed in (1, 0):
         output = update_extensions(node, tmp_path, repair)
         assert f"changed={changed}" in output and node.sql(STATE) == [(True, False)], output
+    assert "failed=0" in output and "Finish the upgrade" in output, output
     assert node.sql(access.build_query(MEMBERSHIPS, 30000), options=LOCAL_DDL) == []
