@@ -14,6 +14,7 @@ fixed:
     ``cistern.core.citus_restore`` restores a backup of an older Citus series, and updates the extension. It refuses a backup that the installed
     series cannot open before it replaces any data (``RESTORE_CITUS_MISMATCH``).
   - >-
-    ``cistern.core.citus_upgrade`` refuses a downgrade to an older series, and calls ``citus_finish_citus_upgrade()``.
+    ``cistern.core.citus_upgrade`` refuses a downgrade to an older series, resolves prepared transactions before it updates the
+    extension, and calls ``citus_finish_citus_upgrade()``.
   - >-
     ``cistern.core.citus_restart`` also restarts Patroni after an update of its package.

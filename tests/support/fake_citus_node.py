@@ -86,8 +86,7 @@ class Node:
             (journal, "discard_progress", self.steps.each(discard)),
             (fs, "write_text", self.steps.each(write)),
             (fs.pwd, "getpwnam", lambda _name: account),
-            (client, "connect", lambda *_arguments, **_options: FakeSession(self.answer)),
-            (node.extension, "list_mismatches", lambda _session: []),
+            (client, "connect", lambda _where: FakeSession(self.answer)),
             (node, "format_timestamp_suffix", self.stamp),
             (node.startup, "check_start", lambda *_arguments: self.start_check),
         ):

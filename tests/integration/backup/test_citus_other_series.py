@@ -6,7 +6,7 @@ import shutil
 import citus_packages
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.backup.errors import BackupFailed
-from ansible_collections.cistern.core.plugins.module_utils.citus import client
+from ansible_collections.cistern.core.plugins.module_utils.citus import client, extension
 from ansible_collections.cistern.core.plugins.module_utils.citus.restore import node as restore_node
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
 from ansible_collections.cistern.core.plugins.module_utils.host import records
@@ -34,7 +34,10 @@ def templates():
 
 
 def back_up(cluster: LocalCitus) -> None:
-    """The backup contains a distributed transaction that was prepared on the worker, and never committed."""
+    """The backup contains a distributed transaction that was prepared on the worker, and never committed.
+
+    Its locks would block the update to Citus 15.0, which alters pg_dist_partition.
+    """
     worker = cluster.start_worker()
     for node in cluster.nodes:
         enable_archiving(cluster, node)
@@ -83,13 +86,10 @@ def test_backup_of_an_older_series_is_updated(templates):
         coordinator = Connection(**target.coordinator.module_params(DATABASE))
         with client.connect(coordinator) as session, pytest.raises(client.Error, match="version differs"):
             restore_node.find_restored_cluster_problems(session)
-        for node in target.nodes:
-            where = Connection(**node.module_params(DATABASE))
-            assert "updated the extension citus" in str(restore_node.update_restored_extensions(where))
-            assert restore_node.update_restored_extensions(where) == []
+        assert "updated the extension citus" in extension.update_cluster(coordinator)[0]
+        assert extension.update_cluster(coordinator) == []
         with client.connect(coordinator) as session:
             assert restore_node.find_restored_cluster_problems(session) == []
-        restore_node.finish_extension_update(coordinator)
         for node in target.nodes:
             node.repair_access()
             node.grant_access()

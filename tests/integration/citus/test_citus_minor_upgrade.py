@@ -17,7 +17,7 @@ WHERE name = 'citus' AND rolname = '{APPLICATION}'"""
 
 @pytest.fixture
 def node():
-    """A node with the extension's previous version, whose owner has an undeclared privilege."""
+    """A node with the extension's previous version, a prepared transaction, and an owner with an undeclared privilege."""
     with create_node_template() as template, LocalCitus(template) as cluster:
         node = cluster.coordinator
         previous = node.value(
@@ -25,7 +25,14 @@ def node():
             " WHERE extname = 'citus' AND path = source || '--' || extversion ORDER BY source LIMIT 1"
         )
         node.sql(f"ALTER ROLE {APPLICATION} CREATEROLE; DROP EXTENSION citus", options=LOCAL_DDL)
-        node.sql(f"CREATE EXTENSION citus VERSION '{previous}'", options="-c citus.enable_version_checks=off")
+        unchecked = "-c citus.enable_version_checks=off"
+        node.sql(f"CREATE EXTENSION citus VERSION '{previous}'", options=unchecked)
+        node.sql(
+            "INSERT INTO pg_dist_node (groupid, nodename, nodeport) VALUES (0, %s, %s)",
+            node.endpoint,
+            options=unchecked,
+        )
+        node.sql("BEGIN; SELECT FROM pg_dist_partition; PREPARE TRANSACTION 'citus_0_1_1_1'", options=unchecked)
         yield node
 
 
@@ -33,6 +40,7 @@ def update_extensions(node, directory, repair):
     """Run the task with `repair` in place of the model's statement. Return the output."""
     tasks = yaml.safe_load((ROOT / "roles/citus/tasks/operations/upgrade_minor.yml").read_text())
     [task] = [each for each in tasks if each["name"].startswith("Update the extensions")]
+    [resolve] = [each for each in tasks if each["name"].startswith("Resolve")]
     [finish] = [each for block in tasks for each in block.get("block", []) if each["name"].startswith("Finish")]
     arguments = task["community.postgresql.postgresql_query"]
     arguments["query"] = ["{{ repair }}" if "citus.access_repair" in each else each for each in arguments["query"]]
@@ -48,7 +56,7 @@ def update_extensions(node, directory, repair):
         "__citus_packages": {"extensions": node.value("SELECT array_agg(extname::text) FROM pg_extension")},
     }
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": variables}
-    play["tasks"] = [task, finish]
+    play["tasks"] = [resolve, task, finish]
     (directory / "play.yml").write_text(yaml.dump([play]))
     return plays.Play([f"{directory}/play.yml", "-i", "localhost,"]).communicate(300)[0]
 
@@ -60,5 +68,6 @@ def test_update_of_the_extension_commits_only_with_the_repair_of_access(node, tm
     for changed in (1, 0):
         output = update_extensions(node, tmp_path, repair)
         assert f"changed={changed}" in output and node.sql(STATE) == [(True, False)], output
+    assert node.sql("SELECT gid FROM pg_prepared_xacts") == []
     assert "failed=0" in output and "Finish the upgrade" in output, output
     assert node.sql(access.build_query(MEMBERSHIPS, 30000), options=LOCAL_DDL) == []

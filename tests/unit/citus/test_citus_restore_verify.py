@@ -28,7 +28,7 @@ def restored(monkeypatch, tmp_path):
 
     node, found.session, found.verify = Node(tmp_path), FakeSession(answer), verify
     Clock(monkeypatch)
-    monkeypatch.setattr(client, "connect", lambda _where, **_options: found.session)
+    monkeypatch.setattr(client, "connect", lambda _where: found.session)
     monkeypatch.setattr(cluster, "find_failed_connections", lambda *_: found.refused.pop() if found.refused else [])
     monkeypatch.setattr(cluster, "read_topology", lambda _session: Topology())
     monkeypatch.setattr(membership, "find_damage", lambda *_: found.missing.pop() if found.missing else {})
@@ -38,7 +38,6 @@ def restored(monkeypatch, tmp_path):
 def test_restore_verification_resolves_prepared_transactions(restored):
     assert restored.verify() == []
     assert restored.session.statements[0].endswith("recover_prepared_transactions()")
-    assert restored.session.statements[-1].endswith("citus_finish_citus_upgrade()")
 
 
 PROBLEMS = [

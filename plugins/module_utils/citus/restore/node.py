@@ -16,7 +16,6 @@ from ..data_directory import format_timestamp_suffix
 from ..password.apply import set_password
 from ..server import startup
 from ..server.spec import format_config_dir, format_log_path, format_unit_name
-from ..session import LOCAL_DDL_SETTINGS
 from ..spec import SUPERUSER, Connection
 from . import journal, timeline
 from .journal import Journal
@@ -25,7 +24,6 @@ from .spec import FORMER, RestorePlan, RestoreSpec
 
 # Timeouts for a cleanly stopped server to start, and for all nodes to reach each other.
 READY_SECONDS, VERIFY_TIMEOUT_SECONDS = 300, 120
-UPDATE_LOCK_SECONDS = 60
 ARCHIVER_FAILS_QUERY = """SELECT count(*) FROM pg_stat_archiver
     WHERE last_failed_time > coalesce(last_archived_time, '-infinity')"""
 
@@ -222,19 +220,16 @@ class Restore:
             self._save(replace(self.journal, state="replaced"))
         if self.journal.state != "done":
             self._start_server()
-            self.notes += update_restored_extensions(Connection(self.spec.node.database, self.spec.node.port))
 
     def verify(self) -> None:
-        """Verify the restored cluster on its coordinator, and collect the problems that persist until the timeout."""
+        """On the coordinator, update and verify the restored cluster. Collect the problems that outlast the timeout."""
         self.problems += wait.until_empty(self._try_to_verify, VERIFY_TIMEOUT_SECONDS, 1)
 
     def _try_to_verify(self) -> list[Finding]:
         try:
+            self.notes += extension.update_cluster(Connection(self.spec.node.database, self.spec.node.port))
             with self._connect(self.spec.node.database) as session:
-                problems = find_restored_cluster_problems(session)
-            if not problems:
-                finish_extension_update(Connection(self.spec.node.database, self.spec.node.port))
-            return problems
+                return find_restored_cluster_problems(session)
         except Failed as error:
             return [Finding.from_error("RESTORE_QUERY_FAILED", error)]
         except client.Error as error:
@@ -338,19 +333,6 @@ class Restore:
 
     def _connect(self, database: str = "postgres") -> client.Session:
         return client.connect(Connection(database, self.spec.node.port))
-
-
-def update_restored_extensions(where: Connection) -> list[str]:
-    """Update the Citus extensions in data from an older series, and return a note for each."""
-    # A restored prepared transaction keeps its locks, and only the updated extension can resolve it.
-    with client.connect(where, f"lock_timeout={UPDATE_LOCK_SECONDS}s", LOCAL_DDL_SETTINGS) as session:
-        updated = extension.update_extensions(session)
-    return [f"updated the extension {each.name} from {each.installed} to {each.available}" for each in updated]
-
-
-def finish_extension_update(coordinator: Connection) -> None:
-    with client.connect(coordinator, settings=LOCAL_DDL_SETTINGS) as session:
-        session.execute(extension.FINISH_UPGRADE)
 
 
 def find_previous_data(data_dir: str, progress: Journal) -> str:

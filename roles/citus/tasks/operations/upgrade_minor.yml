@@ -39,6 +39,25 @@
   when: __citus_check.ha
   tags: [citus, citus_upgrade]
 
+# The restarts can leave prepared transactions. Citus resolves none while its extension is outdated, and their locks would block the update.
+- name: Resolve the prepared transactions
+  community.postgresql.postgresql_query:
+    query:
+      - SET citus.enable_version_checks = off
+      - SELECT pg_catalog.recover_prepared_transactions() FROM pg_catalog.pg_available_extensions WHERE name = 'citus' AND installed_version <> default_version
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+    autocommit: true
+  become: true
+  become_user: postgres
+  # Without pipelining, becoming an unprivileged user requires the acl package.
+  vars: {ansible_pipelining: true}
+  environment: "{{ __citus_local_session }}"
+  changed_when: false
+  when: __citus_node.is_primary and not ansible_check_mode
+  tags: [citus, citus_upgrade]
+
 # In one transaction, so that no client can call a new function before its privileges are corrected.
 - name: Update the extensions and correct the privileges
   community.postgresql.postgresql_query:
