@@ -17,7 +17,7 @@ WHERE name = 'citus' AND rolname = '{APPLICATION}'"""
 
 @pytest.fixture
 def node():
-    """A node with the extension's previous version, a prepared transaction, and an owner with an undeclared privilege."""
+    """A node with the previous extension, a prepared transaction, and an owner with an undeclared privilege."""
     with create_node_template() as template, LocalCitus(template) as cluster:
         node = cluster.coordinator
         previous = node.value(

@@ -11,6 +11,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.packages import 
 from ansible_collections.cistern.core.plugins.module_utils.host.repositories import Candidates
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import check, observation
 from ansible_collections.cistern.core.plugins.plugin_utils.common.results import Register
+from ansible_collections.cistern.core.plugins.plugin_utils.model import summary
 
 HOSTS = {"c": {"ansible_host": "192.0.2.1"}, "w": {"ansible_host": "192.0.2.2"}}
 UPGRADE = {"operation": "citus_upgrade", "target": "chat", "confirmed": ["chat"]}
@@ -32,13 +33,13 @@ class Run:
         self.variables = variables
         self.registers = {host: {"__citus_observed": result} for host, result in observed.items()}
         findings, result = check.validate(
-            self._resolve(), check.Request(observed=Register.CITUS_OBSERVED, **request or {})
+            self.resolve(), check.Request(observed=Register.CITUS_OBSERVED, **request or {})
         )
         self.errors: list[Finding] = [each for each in findings if each.is_critical]
         for each in self.registers.values() if result else ():
             each |= dict.fromkeys(("__citus_check", "__citus_validated"), records.dump(result))
 
-    def _resolve(self):
+    def resolve(self):
         return citus_specs.build_inventory(dict(reversed(HOSTS.items())), ["c"], (), self.registers, **self.variables)[
             "w"
         ]
@@ -49,7 +50,7 @@ class Run:
             self.registers[host]["__citus_offered"] = records.dump(Candidates(install, [], []))
 
     def derive(self, part: str):
-        return citus_specs.derive(part, self._resolve())
+        return citus_specs.derive(part, self.resolve())
 
     @property
     def wanted(self) -> tuple[str, str]:
@@ -127,3 +128,9 @@ def test_an_older_series_is_a_downgrade(offered, is_refused):
     run = Run(dict.fromkeys(HOSTS, observe("17 14.4.1")), UPGRADE, citus_version=offered[:-2])
     run.offer(w=offered)
     assert run.derive("packages")["downgrades"] == ["postgresql-17-citus-14.4 14.4.1.citus-1"] * is_refused
+
+
+def test_summary_omits_the_release_of_an_earlier_postgresql_version():
+    run = Run(dict.fromkeys(HOSTS, observe("15 13.4.0", "17 14.4.1")))
+    lines = str(summary._format_citus_summary(run.resolve().inventory, []))
+    assert "14.4.1" in lines and "13.4" not in lines
