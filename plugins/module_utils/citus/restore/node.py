@@ -11,7 +11,7 @@ from ...host import files, fs, systemd, wait
 from ...host.errors import Failed, Refused
 from ...host.findings import Finding, Severity
 from ...host.programs import BackupJobRunner, JobResult
-from .. import client, cluster, coverage, membership
+from .. import client, cluster, coverage, extension, membership
 from ..data_directory import format_timestamp_suffix
 from ..password.apply import set_password
 from ..server import startup
@@ -222,11 +222,12 @@ class Restore:
             self._start_server()
 
     def verify(self) -> None:
-        """Verify the restored cluster on its coordinator, and collect the problems that persist until the timeout."""
+        """On the coordinator, update and verify the restored cluster. Collect the problems that outlast the timeout."""
         self.problems += wait.until_empty(self._try_to_verify, VERIFY_TIMEOUT_SECONDS, 1)
 
     def _try_to_verify(self) -> list[Finding]:
         try:
+            self.notes += extension.update_cluster(Connection(self.spec.node.database, self.spec.node.port))
             with self._connect(self.spec.node.database) as session:
                 return find_restored_cluster_problems(session)
         except Failed as error:
