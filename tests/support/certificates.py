@@ -10,6 +10,18 @@ from cryptography.hazmat.primitives.asymmetric import ec
 
 HOUR = datetime.timedelta(hours=1)
 NODE = "citus-node"
+# From Python 3.13 on, clients such as Patroni require this of a CA, and key identifiers.
+CA_USAGE = x509.KeyUsage(
+    digital_signature=False,
+    content_commitment=False,
+    key_encipherment=False,
+    data_encipherment=False,
+    key_agreement=False,
+    key_cert_sign=True,
+    crl_sign=True,
+    encipher_only=False,
+    decipher_only=False,
+)
 
 
 class Authority:
@@ -31,15 +43,16 @@ class Authority:
         )
 
     @classmethod
-    def unknown(cls, called="CA of the Citus nodes", until=HOUR):
+    def unknown(cls, called="CA of the Citus nodes", until=HOUR, has_key_usage=False):
         """Return a new CA that no host trusts. By default it has the same name as the Citus role's CA."""
         key, name = ec.generate_private_key(ec.SECP256R1()), _make_name(called)
-        return cls(key, _make_builder(name, name, key.public_key(), -HOUR, until, True).sign(key, hashes.SHA256()))
+        builder = _make_builder(name, name, key.public_key(), -HOUR, until, True)
+        return cls(key, _sign(builder.add_extension(CA_USAGE, critical=True) if has_key_usage else builder, key))
 
     def create_intermediate(self, called):
         key = ec.generate_private_key(ec.SECP256R1())
         builder = _make_builder(_make_name(called), self.certificate.subject, key.public_key(), -HOUR, HOUR, True)
-        return Authority(key, builder.sign(self.key, hashes.SHA256()), self)
+        return Authority(key, _sign(builder, self.key), self)
 
     def chain(self):
         """Return this CA's certificate and those of its issuers, as in ca.crt."""
@@ -60,7 +73,7 @@ class Authority:
             builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
         Path(directory).mkdir()
         crt, pem = Path(directory, "client.crt"), Path(directory, "client.key")
-        crt.write_bytes(builder.sign(self.key, hashes.SHA256()).public_bytes(serialization.Encoding.PEM))
+        crt.write_bytes(_sign(builder, self.key).public_bytes(serialization.Encoding.PEM))
         pem.touch(mode=0o600)
         pem.write_bytes(
             key.private_bytes(
@@ -74,6 +87,11 @@ def _make_name(text):
     return x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, text)])
 
 
+def _sign(builder: x509.CertificateBuilder, key: ec.EllipticCurvePrivateKey) -> x509.Certificate:
+    identifier = x509.AuthorityKeyIdentifier.from_issuer_public_key(key.public_key())
+    return builder.add_extension(identifier, critical=False).sign(key, hashes.SHA256())
+
+
 def _make_builder(subject, issuer, key, since, until, is_ca):
     now = datetime.datetime.now(datetime.timezone.utc)
     return (
@@ -85,4 +103,5 @@ def _make_builder(subject, issuer, key, since, until, is_ca):
         .not_valid_before(now + since)
         .not_valid_after(now + until)
         .add_extension(x509.BasicConstraints(ca=is_ca, path_length=None), critical=True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(key), critical=False)
     )

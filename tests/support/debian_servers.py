@@ -29,8 +29,11 @@ for program in $programs; do
     cp "root$program" bin
     # A static program has no interpreter.
     patch=("$loader" --library-path "${libraries%:}" root/usr/bin/patchelf "bin/${program##*/}")
-    ! "${patch[@]}" --print-interpreter ||
-        "${patch[@]}" --set-interpreter "$loader" --force-rpath --set-rpath "${libraries%:}"
+    if "${patch[@]}" --print-interpreter; then
+        # In one call or in the other order, patchelf breaks Python.
+        "${patch[@]}" --force-rpath --set-rpath "${libraries%:}"
+        "${patch[@]}" --set-interpreter "$loader"
+    fi
 done
 rm -r apt
 """

@@ -26,11 +26,13 @@ from certificates import Authority
 from citus_servers import build_server
 from local_citus import CitusNode
 from local_postgres import AS_OS_USER, OS_USER, make_directory
-from local_services import find_program
+from local_services import OTHER_PROGRAMS, find_program
 from waiting import wait_for
 
 GROUPS = {"c1": 0, "w1": 1, "w2": 1}
 TIMEOUT_SECONDS = 180
+PATRONI = Path(shutil.which("patroni", path=OTHER_PROGRAMS) or Path(sys.executable).with_name("patroni"))
+PYTHON = PATRONI.with_name("python3")
 
 
 def eventually(condition):
@@ -83,14 +85,13 @@ class Member(CitusNode):
         }
         (self.directory / "patroni.yml").write_text(yaml.safe_dump(config))
         launcher = citus_specs.render(variables, node["files"], ".bin/patroni")
-        program = str(Path(sys.executable).with_name("patroni"))
-        (self.directory / "launcher").write_text(launcher.replace("/usr/bin/patroni", program))
+        (self.directory / "launcher").write_text(launcher.replace("/usr/bin/patroni", str(PATRONI)))
         own = {"host": self.name, "address": self.address, "data_dir": str(self.data_dir), "tls": self.tls}
         running = {"patroni": {"is_managed": True, "is_running": True}}
         self.patroni = Patroni(Server(*build_server({**own, "patroni": node["patroni"]}, running)))
 
     def start(self):
-        command = [sys.executable, self.directory / "launcher", self.directory / "patroni.yml"]
+        command = [PYTHON, self.directory / "launcher", self.directory / "patroni.yml"]
         with self.log.open("a") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log, cwd="/", **AS_OS_USER)
 
@@ -125,7 +126,7 @@ class LocalPatroni(contextlib.ExitStack):
 
     def __init__(self, template):
         super().__init__()
-        authority = Authority.unknown()
+        authority = Authority.unknown(has_key_usage=True)
         self.members = [Member(name, template.bin_dir, template.data_dir) for name in GROUPS]
         self.coordinator, self.primary, self.standby = self.members
         for member in self.members:

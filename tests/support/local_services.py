@@ -18,6 +18,8 @@ import conda
 import debian_servers
 
 LAB_PROGRAMS = Path(__file__).resolve().parents[2] / "lab/.state/bin"
+# A directory with another release of Patroni or etcd. Patroni runs with the `python3` in its directory.
+OTHER_PROGRAMS = os.environ.get("CITUS_TEST_PROGRAMS", "")
 # "redis" or "valkey": run that server's newest release instead of the distribution's Redis, with the paths of Redis.
 NEWEST = os.environ.get("REDIS_TEST_NEWEST")
 # A key of RELEASES, which takes precedence.
@@ -40,7 +42,7 @@ def find_program(name):
     release = RELEASE or (NEWEST and f"{NEWEST}_newest")
     if release and name.startswith("redis-"):
         return str(RELEASES[release]() / name.replace("redis", release.partition("_")[0]))
-    path = shutil.which(name, path=LAB_PROGRAMS) or shutil.which(name)
+    path = shutil.which(name, path=OTHER_PROGRAMS) or shutil.which(name, path=LAB_PROGRAMS) or shutil.which(name)
     assert path, f"{name} is not installed; run lab/bootstrap"
     return path
 

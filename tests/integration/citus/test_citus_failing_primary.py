@@ -17,6 +17,8 @@ from local_patroni import LocalPatroni, eventually
 from local_postgres import OS_USER
 from messages import raises
 
+pytestmark = pytest.mark.patroni
+
 ROWS = 100
 
 

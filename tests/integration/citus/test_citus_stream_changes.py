@@ -106,6 +106,7 @@ def test_shard_move_repeats_rows_if_the_owner_overrides_the_setting(cluster, tmp
     assert {table for table, _key in read_changes(terminal)[1]} == {"messages"}
 
 
+@pytest.mark.patroni
 def test_failover_loses_the_slot_and_the_changes_until_it_is_created_again(template, tmp_path):
     with LocalPatroni(template) as group:
         group.start()

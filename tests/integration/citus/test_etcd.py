@@ -20,7 +20,7 @@ from ansible_collections.cistern.core.plugins.module_utils.host.certificate impo
 from ansible_collections.cistern.core.plugins.plugin_utils.common.role_files import ROLES
 from certificates import Authority
 from local_host import LocalNetwork
-from local_services import LAB_PROGRAMS, find_program
+from local_services import find_program
 from messages import Message
 from waiting import wait_for
 
@@ -84,7 +84,7 @@ class Etcd:
 
     def run_remedy(self, finding):
         command = finding.remedy.rpartition(": ")[2].replace("/etc/ssl/cistern-etcd", str(self.directory))
-        environment = {**os.environ, "PATH": f"{LAB_PROGRAMS}:{os.environ['PATH']}"}
+        environment = {**os.environ, "PATH": f"{os.path.dirname(find_program('etcdctl'))}:{os.environ['PATH']}"}
         subprocess.run(["sh", "-c", command], env=environment, check=True, timeout=120)
 
 
