@@ -9,7 +9,13 @@ from functools import cached_property
 
 from ...module_utils.citus import access
 from ...module_utils.citus.access import DATA_ROLES
-from ...module_utils.citus.patroni.spec import PROXY_COMMENT, PatroniSettings, PatroniSpec, Restart
+from ...module_utils.citus.patroni.spec import (
+    PROXY_COMMENT,
+    PatroniSettings,
+    PatroniSpec,
+    Restart,
+    format_launcher_path,
+)
 from ...module_utils.citus.server.settings import build_access_query, compute_patroni_parameters
 from ...module_utils.citus.server.spec import Database, ServerSpec
 from ...module_utils.host.certificate import Certificate
@@ -193,9 +199,7 @@ class ServerModel(ClusterModel):
     def _list_patroni_files(self, patroni: Patroni) -> list[FileTemplate]:
         node = self.node
         script = node.patroni_config_file.removesuffix(".yml") + "-promoted.sh"
-        # The launcher's file name becomes the name of the process.
-        programs = node.patroni_config_file.removesuffix(".yml") + ".bin"
-        launcher = f"{programs}/patroni"
+        launcher = format_launcher_path(node.patroni_config_file)
         has_proxies = self.check.has_proxies and node.is_coordinator
         values = {
             "scope": patroni.scope,
@@ -224,7 +228,7 @@ class ServerModel(ClusterModel):
             build_file_spec(script, template="etc/patroni/cluster-promoted.sh.j2", vars=values),
             build_file_spec(self.backup.wal_script, template="etc/patroni/cluster-wal.sh.j2"),
             *(build_file_spec(path, template=f"{path[1:]}.j2", vars=values) for path in DISCONNECT_FILES),
-            build_file_spec(programs, "0755"),
+            build_file_spec(launcher.rpartition("/")[0], "0755"),
             build_file_spec(launcher, "0755", template="etc/patroni/cluster-start.py.j2"),
             build_file_spec(node.patroni_config_file, template="etc/patroni/cluster.yml.j2", vars=values),
             build_file_spec(

@@ -1,7 +1,10 @@
 """Planning for a node under Patroni: the server's steps, their hazards, and the operations of citus_patroni."""
 
+import runpy
 from contextlib import nullcontext
 from dataclasses import replace
+from pathlib import Path
+from unittest import mock
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.ha.observe import observe_member
@@ -10,7 +13,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.ha.spec import 
 from ansible_collections.cistern.core.plugins.module_utils.citus.ha.steps import SwitchOver
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni.health import Group, evaluate_group_health
-from ansible_collections.cistern.core.plugins.module_utils.citus.server import apply
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import apply, control
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import Server
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.patroni import Patroni, StateTimeout
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import (
@@ -34,9 +37,10 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps im
     StartSocket,
     StorePatroniSettings,
 )
-from ansible_collections.cistern.core.plugins.module_utils.host import systemd, wait
+from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd, versions, wait
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
+from ansible_collections.cistern.core.plugins.plugin_utils.citus.high_availability import MINIMUM_PATRONI
 from citus_servers import OWNERSHIP, build_server
 from deep_merge import deep_merge
 from messages import extract_codes, raises
@@ -436,3 +440,18 @@ def test_only_a_planned_switchover_waits_for_a_long_shutdown(monkeypatch, is_fai
     patroni = Patroni(Server(*make_state({"host": "b"})))
     with raises(StateTimeout, "CITUS_PRIMARY_NOT_STOPPING", patroni.spec.unit) if is_failing else nullcontext():
         SwitchOver("a", "", ["c"], awaits_return=not is_failing).apply(patroni)
+
+
+@pytest.mark.parametrize(("changed", "is_restarted"), [("/etc/patroni/17-citus.bin/patroni", True), (CONFIG, False)])
+def test_rolling_restart_includes_a_patroni_whose_launcher_has_changed(monkeypatch, changed, is_restarted):
+    monkeypatch.setattr(files, "is_any_modified_after", lambda paths, _started: changed in paths)
+    monkeypatch.setattr(systemd, "read_unit_state", mock.Mock())
+    monkeypatch.setattr(Patroni, "restart_server", mock.Mock())
+    monkeypatch.setattr(Patroni, "restart_service", mock.Mock())
+    control.restart_through_patroni_or_roll_back(Server(*make_state({})))
+    assert Patroni.restart_service.called == is_restarted
+
+
+def test_oldest_tested_patroni_is_the_oldest_accepted_one():
+    script = runpy.run_path(str(Path(__file__).parents[2] / "oldest_patroni.py"))
+    assert versions.parse(script["PATRONI"]) == MINIMUM_PATRONI

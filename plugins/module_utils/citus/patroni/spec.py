@@ -70,5 +70,10 @@ class PatroniSpec:
         return Finding("CITUS_PATRONI_PAUSED", problem, f"First run as root on {host}: {command}")
 
 
+def format_launcher_path(config: str) -> str:
+    """Return the script that starts the Patroni with this configuration file. Its name becomes that of the process."""
+    return config.removesuffix(".yml") + ".bin/patroni"
+
+
 def format_unit_name(version: str, cluster: str) -> str:
     return f"patroni@{version}-{cluster}.service"

@@ -14,7 +14,7 @@ from ...host.errors import ConfigRejected
 from ...host.findings import Finding
 from .. import client, sandbox
 from ..data_directory import read_postmaster_status, read_recovery_work
-from ..patroni.spec import PatroniSpec
+from ..patroni.spec import PatroniSpec, format_launcher_path
 from ..spec import SUPERUSER
 from .observe import Server, read_load_time
 from .patroni import Patroni
@@ -114,8 +114,8 @@ def restart_through_patroni_or_roll_back(server: Server) -> None:
         raise _make_rollback_error(error) from error
     # PostgreSQL inherits Patroni's sandbox, which may differ from the one that Patroni would get now.
     started = systemd.read_unit_state(patroni.spec.unit).started
-    drop_in = sandbox.format_drop_in_path(patroni.spec.unit)
-    if server.state.blocked_paths or files.is_any_modified_after([drop_in], started):
+    read_at_start = [sandbox.format_drop_in_path(patroni.spec.unit), format_launcher_path(patroni.spec.config)]
+    if server.state.blocked_paths or files.is_any_modified_after(read_at_start, started):
         patroni.restart_service()
 
 
