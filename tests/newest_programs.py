@@ -30,6 +30,7 @@ TESTS = (
     "tests/integration/backup",
     "tests/integration/proxy",
     "tests/integration/citus/test_citus_pgbouncer_service.py",
+    "tests/integration/incidents/test_citus_incidents.py",
     "tests/integration/citus/test_etcd.py",
     "tests/integration/tls/test_company_ca.py",
     "tests/integration/citus/test_citus_patroni_api.py",

@@ -51,7 +51,6 @@ class CitusSite(Site):
             "citus_max_client_connections": 20,
             "citus_pgbouncer": True,
             "citus_pgbouncer_port": self.port,
-            "citus_pgbouncer_config": {"server_login_retry": 1},
             "citus_pgbouncer_pool_mode": "transaction",
             "citus_pgbouncer_pool_size": POOL_SIZE,
         }
@@ -82,6 +81,7 @@ class CitusSite(Site):
             "hba_path": str(node.directory / "hba"),
             "settings": pgbouncer.settings,
             "socket_dir": str(node.socket_dir),
+            "runtime_dir": str(node.directory),
             "auth_user": POOLER,
             "addresses": node.address,
             "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
@@ -167,11 +167,11 @@ class CitusSite(Site):
         return ""
 
     def run_fix(self, command, host):
-        if "systemctl restart cistern-pgbouncer" in command:
-            self.restart_pooler()
-            return
+        command, restart, _instance = command.partition("systemctl restart cistern-pgbouncer")
         # Only root may use runuser, and the servers trust the Unix socket.
-        self._run(command.replace("runuser --pty -u postgres -- ", ""), self.nodes[host])
+        self._run(command.removesuffix(" && ").replace("runuser --pty -u postgres -- ", ""), self.nodes[host])
+        if restart:
+            self.restart_pooler()
 
     def check_runbook_command(self, command, server):
         if command.startswith("psql "):

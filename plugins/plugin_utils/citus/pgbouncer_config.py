@@ -13,6 +13,8 @@ DEFAULTS: dict[str, object] = {
     "max_client_conn": 10000,
     # A password rotation waits until the previous role has no sessions.
     "server_idle_timeout": 30,
+    # After a failed or aborted server login, PgBouncer may reject clients for this long. The server is local.
+    "server_login_retry": 1,
     # The JDBC driver sends this parameter.
     "ignore_startup_parameters": "extra_float_digits",
     "log_connections": 0,
@@ -35,7 +37,7 @@ MANAGED = {
     "default_pool_size": "Set citus_pgbouncer_pool_size instead",
     "auth_.*": "Remove it. citus_client_networks, citus_users and citus_hba determine who can log in",
     "client_tls_(sslmode|cert_file|key_file)": "Remove it, because PgBouncer requires TLS with the node's certificate",
-    "unix_socket_.*|admin_users|stats_users": "Remove it, because the admin console is not accessible",
+    "unix_socket_.*|admin_users|stats_users": "Remove it, because Cistern reserves the admin console",
     "user|pidfile|logfile|conffile": "Remove it, because systemd runs PgBouncer and collects its log",
 }
 # A reload ignores these (CF_NO_RELOAD in PgBouncer's src/main.c).
@@ -59,7 +61,12 @@ def resolve_settings(config: Mapping[str, object], pool_mode: str, capacity: int
     # max_db_connections covers the pools of all roles, including their reserve pools.
     found = DEFAULTS | {"max_db_connections": capacity} | (TRANSACTION_DEFAULTS if pool_mode == "transaction" else {})
     found |= {name: value for name, value in config.items() if not _find_error(name, value)}
-    return {name: _format_value(value) for name, value in sorted(found.items()) if value is not None}
+    settings = {name: _format_value(value) for name, value in sorted(found.items()) if value is not None}
+    # PgBouncer 1.20 to 1.26.0 searches this list forever for an empty name, which any client can send
+    # (CVE-2026-107349). With a trailing comma, the search ends there.
+    if settings.get("ignore_startup_parameters"):
+        settings["ignore_startup_parameters"] += ","
+    return settings
 
 
 def validate_config(declared: Declared) -> Iterator[Finding]:

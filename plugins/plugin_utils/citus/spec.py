@@ -113,6 +113,7 @@ class Patroni:
 @dataclass(frozen=True)
 class PgBouncer:
     port: int
+    pool_mode: str
     pool_size: int
     # The number of connections that all pools together may open.
     capacity: int
@@ -401,6 +402,7 @@ def read_node(variables: HostVariables) -> Node:
     capacity = pgbouncer_config.compute_capacity(get("citus_max_client_connections"), overrides)
     pgbouncer = PgBouncer(
         port=get("citus_pgbouncer_port"),
+        pool_mode=get("citus_pgbouncer_pool_mode"),
         pool_size=get("citus_pgbouncer_pool_size") or pgbouncer_config.compute_pool_size(capacity),
         capacity=capacity,
         settings=pgbouncer_config.resolve_settings(

@@ -32,6 +32,7 @@ def build_units_spec(model: ClusterModel) -> UnitsSpec:
         "hba_path": hba,
         "script_path": script,
         "socket_dir": spec.SOCKET_DIR,
+        "runtime_dir": f"/run/{service.removesuffix('.service')}",
         "auth_user": POOLER,
         "addresses": ",".join(node.bind),
         "networks_by_role": pgbouncer_access.list_networks_by_role(node),

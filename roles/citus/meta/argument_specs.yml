@@ -244,8 +244,9 @@ argument_specs:
       citus_pgbouncer_config:
         description:
           - Further L(settings,https://www.pgbouncer.org/config.html) for the section C([pgbouncer]). V(null) selects PgBouncer's own default.
-          - "Cistern's defaults are C(max_client_conn: 10000), C(server_idle_timeout: 30), C(ignore_startup_parameters: extra_float_digits), and
-            no logging of connections and statistics. C(max_db_connections) leaves room for Cistern's own sessions, and cannot be raised or removed.
+          - "Cistern's defaults are C(max_client_conn: 10000), C(server_idle_timeout: 30), C(server_login_retry: 1),
+            C(ignore_startup_parameters: extra_float_digits), and no logging of connections and statistics.
+            C(max_db_connections) leaves room for Cistern's own sessions, and cannot be raised or removed.
             Transaction mode adds C(server_reset_query: RESET ALL) and C(server_reset_query_always: 1)."
           - B(On change:) live or restart, per setting. Only PgBouncer restarts. A deleted setting returns to its default.
         type: dict

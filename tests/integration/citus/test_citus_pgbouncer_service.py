@@ -55,6 +55,7 @@ class Pooler:
             "hba_path": str(directory / "cistern-hba.conf"),
             "settings": pgbouncer_config.resolve_settings(config or {}, self.mode, capacity=5),
             "socket_dir": str(directory),
+            "runtime_dir": str(directory),
             "auth_user": access.POOLER,
             "addresses": self.server.address,
             "tls": {"certificate": tls["sslcert"], "key": tls["sslkey"]},
@@ -253,6 +254,58 @@ def test_dump_leaves_no_settings_to_the_application_and_works_on_the_direct_port
         assert query(connection, "SHOW row_security") == "on"
     direct = f"{url}&host={server.socket_dir}&port={server.port}"
     assert "FROM public.notes" in subprocess.check_output([*dump, direct], text=True, timeout=120)
+
+
+def read_setting(pooler: Pooler, name: str) -> str:
+    with connect(pooler, target_session_attrs="any") as connection:
+        return query(connection, f"SHOW {name}")
+
+
+@pytest.mark.parametrize("scope", ["ROLE app", "DATABASE chat", "SYSTEM"])
+def test_new_clients_get_changed_defaults_and_existing_ones_stay_connected(poolers, scope):
+    """PgBouncer caches the parameters that it tracks: the time zone always, and the read-only setting from 1.26 on."""
+    pooler, server = poolers[0], poolers[0].server
+    # One client keeps a server connection in session mode.
+    pooler.write_files(config={"reserve_pool_size": 1, "reserve_pool_timeout": 0.1})
+    pooler.process.send_signal(signal.SIGHUP)
+    with connect(pooler) as existing:
+        for name, value in (("default_transaction_read_only", "on"), ("timezone", "Asia/Tokyo")):
+            for action, expected in ((f"SET {name} = '{value}'", value), (f"RESET {name}", read_setting(pooler, name))):
+                server.sql(f"ALTER {scope} {action}")
+                if scope == "SYSTEM":
+                    server.sql("SELECT pg_reload_conf()")
+                wait_until(lambda name=name, expected=expected: read_setting(pooler, name) == expected)
+        assert query(existing) == server.port
+
+
+@pytest.mark.parametrize("poolers", ["transaction"], indirect=True)
+def test_other_changes_keep_the_server_connections(poolers):
+    with connect(poolers[0]) as connection:
+        backend = query(connection, "SELECT pg_backend_pid()")
+        for statement in ("ALTER ROLE app SET geqo = off", "ALTER SYSTEM SET geqo = off", "SELECT pg_reload_conf()"):
+            poolers[0].server.sql(statement)
+        time.sleep(2)
+        assert query(connection, "SELECT pg_backend_pid()") == backend
+
+
+@pytest.mark.parametrize("poolers", ["session"], indirect=True)
+def test_startup_options_are_applied_or_rejected_and_a_malformed_one_stops_no_other_client(poolers):
+    pooler = poolers[0]
+    for name, value in (("search_path", "other"), ("default_transaction_read_only", "on"), ("geqo", "off")):
+        options = {"options": f"-c {name}={value}", "target_session_attrs": "any"}
+        with contextlib.suppress(psycopg2.OperationalError), connect(pooler, **options) as connection:
+            assert query(connection, f"SHOW {name}") == value
+    is_accepted(pooler, options="-c =off")
+    assert is_accepted(pooler)
+
+
+@pytest.mark.parametrize("poolers", ["session"], indirect=True)
+def test_removed_password_admits_no_client_to_the_remaining_server_connections(poolers):
+    """As after a password rotation. PgBouncer before 1.26.2 takes a NULL from auth_query for the password md5."""
+    pooler = poolers[0]
+    assert is_accepted(pooler)
+    pooler.server.sql("ALTER ROLE app PASSWORD NULL")
+    assert [each for each in ("one", "", "md5") if is_accepted(pooler, password=each)] == []
 
 
 def test_login_query_needs_no_superuser_and_no_privilege_of_public(poolers):

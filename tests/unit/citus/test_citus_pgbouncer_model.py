@@ -54,7 +54,7 @@ def render_files(config):
 def test_pgbouncer_settings_are_passed_on_and_change_the_unit_only_if_a_reload_ignores_them():
     given = {"ignore_startup_parameters": ["options", "geqo"], "log_stats": True, "max_client_conn": None}
     config, _hba, _script, unit, _checker = render_files(given)
-    assert "\nignore_startup_parameters = options,geqo\n" in config and "\nlog_stats = 1\n" in config
+    assert "\nignore_startup_parameters = options,geqo,\n" in config and "\nlog_stats = 1\n" in config
     assert "\nmax_client_conn" not in config
     assert unit in render_files({}) and unit not in render_files({"track_extra_parameters": "search_path"})
 

@@ -215,7 +215,7 @@ def _is_pooled(node: Node, clients: Clients) -> bool:
 def _list_exhausted_pools(case: Diagnosis, node: Node, activity: Activity) -> Iterator[_Limit]:
     """A full pool is normal under load. It is a fault if the probe got no turn, or if no connection is released.
 
-    PgBouncer's admin console is closed, so its waiting clients cannot be counted.
+    The doctor does not query PgBouncer's admin console, so it cannot count the waiting clients.
     """
     if not node.pgbouncer:
         return

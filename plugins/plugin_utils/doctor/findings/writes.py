@@ -55,7 +55,16 @@ def _find_read_only_scopes(node: Node, activity: Activity) -> Cause | None:
         return None
     sessions = format_termination(f"usename IN ({', '.join(map(quote_literal, node.application_roles))})")
     evidence = {"set for": ", ".join(places), "recovery": "The fix also ends the application's read-only sessions."}
-    return Cause(evidence, format_psql(node, f"SET {READ_ONLY} = off", *statements, sessions))
+    return Cause(
+        evidence, _add_pooler_restart(node, format_psql(node, f"SET {READ_ONLY} = off", *statements, sessions))
+    )
+
+
+def _add_pooler_restart(node: Node, command: str) -> str:
+    """In transaction mode, PgBouncer 1.26 keeps a connected client read-only, whichever server session it gets."""
+    if not node.pgbouncer or node.pgbouncer.pool_mode != "transaction":
+        return command
+    return f"{command} && systemctl restart {quote_shell_argument(node.pgbouncer_unit)}"
 
 
 def _explain_read_only_node(case: Diagnosis, problem: Problem) -> Cause:
@@ -64,7 +73,7 @@ def _explain_read_only_node(case: Diagnosis, problem: Problem) -> Cause:
         return Cause({}, case.format_playbook_command("doctor"))
     if state and state.activity and not state.activity.is_standby:
         if READ_ONLY in state.activity.overrides:
-            return Cause({"set by": "ALTER SYSTEM"}, format_reset(node, READ_ONLY))
+            return Cause({"set by": "ALTER SYSTEM"}, _add_pooler_restart(node, format_reset(node, READ_ONLY)))
         if cause := _find_read_only_scopes(node, state.activity):
             return cause
     query = f"SELECT pg_is_in_recovery(), setting, source, sourcefile FROM pg_settings WHERE name = '{READ_ONLY}'"
