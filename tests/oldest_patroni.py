@@ -16,6 +16,8 @@ import conda  # noqa: E402 - requires the path above
 # The versions in Ubuntu 24.04. A unit test compares PATRONI with MINIMUM_PATRONI.
 PYTHON = "3.12"
 PATRONI = "3.2.2"
+# This patronictl cannot import newer releases of ydiff.
+PACKAGES = (f"patroni[etcd3]=={PATRONI}", "ydiff==1.2", "psycopg2-binary")
 TESTS = ("tests/integration/citus", "-m", "patroni")
 
 
@@ -23,9 +25,7 @@ def main(arguments: list[str]) -> None:
     programs = ROOT / "lab/.state/oldest-patroni/bin"
     if not (programs / "pip").exists():
         subprocess.run([conda.install("python", PYTHON) / "python", "-m", "venv", programs.parent], check=True)
-    subprocess.run(
-        [programs / "pip", "install", "--quiet", f"patroni[etcd3]=={PATRONI}", "psycopg2-binary"], check=True
-    )
+    subprocess.run([programs / "pip", "install", "--quiet", *PACKAGES], check=True)
     subprocess.run([programs / "patroni", "--version"], check=True)
     os.chdir(ROOT)
     os.environ["CITUS_TEST_PROGRAMS"] = str(programs)

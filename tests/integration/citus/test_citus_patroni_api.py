@@ -2,9 +2,13 @@
 
 import socket
 import ssl
+import subprocess
 
 import pytest
-from local_patroni import LocalPatroni, Member, eventually
+from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
+from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
+from local_patroni import PATRONI, PYTHON, LocalPatroni, Member, eventually
+from messages import raises
 
 pytestmark = pytest.mark.patroni
 
@@ -22,11 +26,10 @@ def group(template):
 
 def open_idle_connections(group: LocalPatroni, member: Member, count: int) -> None:
     """One connection falls silent after the TLS handshake, and the others before it, like those of a TCP monitor."""
-    api = member.patroni.api
-    context = ssl.create_default_context(cafile=api.ca)
-    context.load_cert_chain(api.certificate, api.key)
-    endpoint = (api.address, api.port)
-    group.enter_context(context.wrap_socket(socket.create_connection(endpoint), server_hostname=api.address))
+    context = ssl.create_default_context(cafile=member.tls["ca"])
+    context.load_cert_chain(member.tls["certificate"], member.tls["key"])
+    endpoint = (member.address, member.patroni.api.port)
+    group.enter_context(context.wrap_socket(socket.create_connection(endpoint), server_hostname=member.address))
     for _ in range(count - 1):
         group.enter_context(socket.create_connection(endpoint))
 
@@ -42,3 +45,26 @@ def test_idle_connections_do_not_block_a_stop(group):
     group.primary.process.terminate()
     group.primary.process.wait(60)
     assert not (group.primary.data_dir / "postmaster.pid").exists()
+
+
+def test_patronictl_lists_the_members_and_removes_a_stopped_group(group, monkeypatch):
+    def run_without_sandbox(command, _user, text, _limits):
+        words = [PYTHON, PATRONI.with_name(command[0]), *command[1:]]
+        return subprocess.run(words, input=text, capture_output=True, text=True, timeout=90, check=False)
+
+    monkeypatch.setattr(sandbox, "run", run_without_sandbox)
+    config = str(group.coordinator.directory / "patroni.yml")
+    scope = group.coordinator.patroni.spec.scope
+
+    def list_members():
+        return [(each.member, each.group) for each in api.list_registered_members(config)]
+
+    assert list_members() == [("c1", 0), ("w1", 1)]
+    with raises(api.ApiError, "CITUS_PATRONI_REQUEST_FAILED", "412", "candidate"):
+        group.primary.patroni.api.request_switchover("w1", "w2", 30)
+    group.primary.stop()
+    eventually(lambda: list_members() == [("c1", 0)])
+    assert "ttl" in api.run_patronictl(config, "show-config", "--group", "1")
+    api.remove_group(config, scope, 1)
+    assert "ttl" not in api.run_patronictl(config, "show-config", "--group", "1")
+    assert "ttl" in api.run_patronictl(config, "show-config", "--group", "0")

@@ -256,9 +256,11 @@ def test_dump_leaves_no_settings_to_the_application_and_works_on_the_direct_port
     assert "FROM public.notes" in subprocess.check_output([*dump, direct], text=True, timeout=120)
 
 
-def read_setting(pooler: Pooler, name: str) -> str:
-    with connect(pooler, target_session_attrs="any") as connection:
+def read_setting(pooler: Pooler, name: str) -> str | None:
+    """Return None while PgBouncer rejects clients, after RECONNECT has aborted a server login."""
+    with contextlib.suppress(psycopg2.OperationalError), connect(pooler, target_session_attrs="any") as connection:
         return query(connection, f"SHOW {name}")
+    return None
 
 
 @pytest.mark.parametrize("scope", ["ROLE app", "DATABASE chat", "SYSTEM"])
@@ -312,6 +314,6 @@ def test_login_query_needs_no_superuser_and_no_privilege_of_public(poolers):
     server = poolers[0].server
     server.sql("REVOKE CONNECT ON DATABASE chat FROM PUBLIC; ALTER DATABASE chat SET role = app")
     server.sql(access.build_repair(access.build_query({}, 2000)), database="chat")
-    assert is_accepted(poolers[0])
     query = "SELECT usename, usesuper FROM pg_stat_activity JOIN pg_user USING (usename) WHERE datname = 'chat'"
-    assert {*server.sql(query)} == {("app", False), (access.POOLER, False)}
+    # The repair changes a search_path, so PgBouncer replaces its server connections.
+    wait_until(lambda: is_accepted(poolers[0]) and {*server.sql(query)} == {("app", False), (access.POOLER, False)})

@@ -39,6 +39,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps im
 )
 from ansible_collections.cistern.core.plugins.module_utils.host import files, systemd, versions, wait
 from ansible_collections.cistern.core.plugins.module_utils.host.errors import LosesData, Refused
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.host.safety import refuse_unconfirmed_risks
 from ansible_collections.cistern.core.plugins.plugin_utils.citus.high_availability import MINIMUM_PATRONI
 from citus_servers import OWNERSHIP, build_server
@@ -455,3 +456,23 @@ def test_rolling_restart_includes_a_patroni_whose_launcher_has_changed(monkeypat
 def test_oldest_tested_patroni_is_the_oldest_accepted_one():
     script = runpy.run_path(str(Path(__file__).parents[2] / "oldest_patroni.py"))
     assert versions.parse(script["PATRONI"]) == MINIMUM_PATRONI
+
+
+@pytest.mark.parametrize("reply", ["<html>Sign in</html>", '{"nodes": ["a"]}', '[{"Name": "a"}]'])
+def test_unknown_reply_of_patroni_is_quoted(monkeypatch, reply):
+    monkeypatch.setattr(api.Api, "send_request", lambda *_arguments: reply)
+    monkeypatch.setattr(api, "run_patronictl", lambda *_arguments: reply)
+    for read in (Patroni(Server(*make_state({}))).read_group, lambda: api.list_registered_members(CONFIG)):
+        with raises(api.ApiError, "CITUS_PATRONI_REQUEST_FAILED", reply):
+            read()
+
+
+@pytest.mark.parametrize(
+    "operation", [lambda each: each.request_switchover("a", "", 1), lambda each: each.request_failover("b", 1)]
+)
+@pytest.mark.parametrize(("reply", "continues"), [("Failover status unknown", True), ("Failover failed", False)])
+def test_role_change_continues_only_after_patroni_has_stopped_waiting_for_it(monkeypatch, operation, reply, continues):
+    error = api.ApiError(Finding("CITUS_PATRONI_REQUEST_FAILED", reply), reply)
+    monkeypatch.setattr(api.Api, "send_request", mock.Mock(side_effect=error))
+    with nullcontext() if continues else raises(api.ApiError, "CITUS_PATRONI_REQUEST_FAILED", reply):
+        operation(Patroni(Server(*make_state({}))).api)

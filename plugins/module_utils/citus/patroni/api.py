@@ -6,8 +6,9 @@ The endpoints are documented at https://patroni.readthedocs.io/en/latest/rest_ap
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from typing import TypeVar
 
 from ...host import records, sandbox
 from ...host.findings import Finding
@@ -16,6 +17,8 @@ from .health import Group
 QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
 # The states of a standby that accepts connections.
 STANDBY_STATES = ("streaming", "in archive recovery", "running")
+
+T = TypeVar("T")
 
 
 class ApiError(RuntimeError):
@@ -65,10 +68,18 @@ class Api:
     def request_switchover(self, leader: str, candidate: str, seconds: float) -> bool:
         """Start a switchover, and return whether it has finished. Patroni selects an empty `candidate` itself."""
         request = {"leader": leader, **({"candidate": candidate} if candidate else {})}
+        return self._request_role_change("/switchover", request, seconds)
+
+    def request_failover(self, candidate: str, seconds: float) -> bool:
+        """Start the promotion of `candidate` in a group without a leader, and return whether it has finished."""
+        return self._request_role_change("/failover", {"candidate": candidate}, seconds)
+
+    def _request_role_change(self, path: str, request: object, seconds: float) -> bool:
         try:
-            self.send_request("POST", "/switchover", request, seconds)
+            self.send_request("POST", path, request, seconds)
         except ApiError as error:
-            # Patroni reports this after 20 s, for example during a long checkpoint, and continues the switchover.
+            # Patroni reports this after 20 s, for example during a long checkpoint, and continues. A failure has the
+            # same status, 503, so only the text distinguishes them.
             if "status unknown" not in error.response:
                 raise
             return False
@@ -76,7 +87,16 @@ class Api:
 
     def read_group(self, is_synchronous: bool) -> Group:
         """Return the leader and standbys of the node's group. Raises ApiError if Patroni or etcd is unavailable."""
-        return parse_group(json.loads(self.send_request("GET", "/cluster")), is_synchronous)
+        text = self.send_request("GET", "/cluster")
+        return _parse_json("GET /cluster", text, lambda response: parse_group(response, is_synchronous))
+
+
+def _parse_json(request: str, text: str, parse: Callable[[object], T]) -> T:
+    try:
+        return parse(json.loads(text))
+    except ValueError as error:
+        problem = f"Patroni returned an unexpected response to {request} ({error}): {text[:300]}"
+        raise ApiError(Finding("CITUS_PATRONI_REQUEST_FAILED", problem)) from error
 
 
 @dataclass(frozen=True)
@@ -146,8 +166,18 @@ class RegisteredMember:
 
 def list_registered_members(config: str) -> list[RegisteredMember]:
     """Return the live members of all groups in the Patroni scope."""
-    rows = json.loads(run_patronictl(config, "list", "--format", "json") or "[]")
+    return _parse_json("patronictl list", run_patronictl(config, "list", "--format", "json") or "[]", _parse_members)
+
+
+def _parse_members(rows: object) -> list[RegisteredMember]:
+    if not isinstance(rows, list) or not all(isinstance(row, dict) for row in rows):
+        raise ValueError("not a list of members")
     return [
         records.load(RegisteredMember, {name.lower(): value for name, value in row.items()}, ignore_unknown=True)
         for row in rows
     ]
+
+
+def remove_group(config: str, scope: str, group: int) -> None:
+    """Delete the state of a group without a leader from etcd. patronictl has no option that skips its questions."""
+    run_patronictl(config, "remove", scope, "--group", str(group), answers=(scope, "Yes I am aware"))

@@ -167,8 +167,7 @@ class Patroni:
                 )
             )
         # State from an earlier cluster would make Patroni reject this data directory, or start paused.
-        answers = (spec.scope, "Yes I am aware")
-        api.run_patronictl(spec.config, "remove", spec.scope, "--group", str(spec.group), answers=answers)
+        api.remove_group(spec.config, spec.scope, spec.group)
         with contextlib.suppress(FileNotFoundError):
             fs.unlink(f"{node.data_dir}/{PATRONI_SETTINGS_FILE}")
         try:
@@ -311,11 +310,7 @@ class Patroni:
 
     def fail_over(self, standby: str) -> None:
         """Promote a standby, whether or not it has every commit. The group must have no leader."""
-        try:
-            self.api.send_request("POST", "/failover", {"candidate": standby}, STATE_SECONDS)
-        except api.ApiError as error:
-            if "status unknown" not in error.response:
-                raise
+        self.api.request_failover(standby, STATE_SECONDS)
         self.wait_for(lambda: self.read_group().leader == standby, f"{standby} is the primary")
         self._wait_for_own_promotion()
 
