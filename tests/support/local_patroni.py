@@ -98,7 +98,12 @@ class Member(CitusNode):
     def stop(self, immediate=True):
         """Kill Patroni and PostgreSQL, as a power failure does."""
         if self.is_running():
-            self.process.kill()
+            # A child that is about to start the postmaster does not name the data directory yet.
+            patroni = psutil.Process(self.process.pid)
+            patroni.suspend()
+            for process in (*patroni.children(recursive=True), patroni):
+                with contextlib.suppress(psutil.NoSuchProcess):
+                    process.kill()
             self.process.wait()
         wait_for(lambda: not self._kill_server_processes())
 
