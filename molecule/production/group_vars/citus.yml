@@ -1,5 +1,3 @@
-# tests/support/citus_archive.py records the series that it serves to the hosts.
-citus_version: "{{ lookup('file', __lab_state ~ '/citus-series-' ~ lab_network, errors='ignore') or '13.4' }}"
 postgresql_package_source: distribution
 citus_apt_repository:
   uri: http://10.213.50.9:8099/archive

@@ -10,6 +10,8 @@ import subprocess
 import sys
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
+from unittest import mock
 
 import apt_archive
 import citus_archive
@@ -25,6 +27,8 @@ DIRECTORY = ROOT / "lab/.state/production"
 LAB_INVENTORY = ROOT / "molecule/production/inventory.yml"
 INVENTORY = DIRECTORY / "inventories/production"
 VAULT = INVENTORY / "group_vars/all/vault.yml"
+# The default citus_version of the last release.
+RELEASED_SERIES = "13.4"
 PREPARE_MACHINE = """
 cat > /usr/local/share/ca-certificates/store.crt && update-ca-certificates
 hostname | grep -qv ^app || { useradd --create-home chat && install -d -o chat -g chat /srv/app; }
@@ -49,7 +53,9 @@ class Site(projects.Project):
         suite, libraries = postgresql_archive.PREVIOUS["forky"]
         download = postgresql_archive.DOWNLOAD_SCRIPT
         store.run(download.format(suite=suite, major=17, libraries=libraries, pool=apt_archive.POOL))
-        apt_archive.publish_index(store, citus_archive.SUITE)
+        for series in (RELEASED_SERIES, ""):
+            with mock.patch.dict(os.environ, CITUS_TEST_VERSION=series):
+                citus_archive.publish_release(store, [*citus_archive.fetch_packages(store)][-1])
         store.run("systemctl restart s3")
         certificate = apt_archive.run_with_input(store, f"cat {citus_groups.STORE_CERTIFICATE}")
         self.on_machines(lambda host: apt_archive.run_with_input(host, PREPARE_MACHINE, certificate))
@@ -79,6 +85,11 @@ class Site(projects.Project):
         """Run a playbook of the installed collection, and return its output."""
         command = ["ansible-playbook", *(f"--inventory={source}" for source in self.sources), f"cistern.core.{name}"]
         return self.call(*command, *options, "--extra-vars", json.dumps(variables), fails=fails)
+
+    def find_log_time(self, text):
+        """Return the Unix time of the last line of Ansible's log that contains a text."""
+        [*_, line] = (line for line in (DIRECTORY / "ansible.log").read_text().splitlines() if text in line)
+        return datetime.fromisoformat(line[:23]).timestamp()
 
     def count_changes(self, name, *options):
         return sum(map(int, re.findall(r"changed=(\d+)", self.play(name, *options))))

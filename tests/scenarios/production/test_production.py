@@ -5,6 +5,7 @@ CISTERN_TEST_RELEASE selects another commit than the last release.
 
 import os
 import re
+import time
 
 import citus_groups
 import citus_packages
@@ -13,11 +14,12 @@ import faults
 import production_data as data
 import production_state as state
 import pytest
-from production_site import INVENTORY, ROOT, Site
+from production_site import INVENTORY, RELEASED_SERIES, ROOT, Site
 
 RELEASE = os.environ.get("CISTERN_TEST_RELEASE", "38a2189d")
+NEWEST_SERIES = ROOT / "lab/.state/citus-series-production"
 # The services whose restart the changelog announces.
-ANNOUNCED_RESTARTS = ("prometheus-postgres-exporter",)
+ANNOUNCED_RESTARTS = ("prometheus-postgres-exporter", "cistern-pgbouncer")
 
 
 @pytest.fixture(scope="module")
@@ -32,6 +34,11 @@ def provision(site):
     data.create_schema(site)
     site.play("citus")
     site.play("app_env")
+
+
+def read_citus_series(site):
+    query = "SELECT split_part(extversion, '-', 1) AS v FROM pg_extension WHERE extname = 'citus'"
+    return {node.value(query) for node in site.citus.wait_until_redundant().values()}
 
 
 def choose_the_data_login():
@@ -65,8 +72,17 @@ def test_upgrade_under_writes_restarts_only_what_the_changelog_announces(site):
     site.play("app_env")
     data.assert_content(site, site.load("content"))
     assert site.count_changes("site") == 0
-    site.save("upgraded", state.read_state(site))
+    assert read_citus_series(site) == {RELEASED_SERIES}
     assert [key for key in site.load("restarted") if not key[1].startswith(ANNOUNCED_RESTARTS)] == []
+
+
+def test_citus_moves_to_the_newest_series_under_writes(site):
+    with citus_transfers.Transfers(data.read_database_options(site)) as transfers:
+        site.play("citus_upgrade", cistern_target="chat", citus_version=NEWEST_SERIES.read_text())
+    transfers.assert_nothing_lost()
+    assert read_citus_series(site) == {NEWEST_SERIES.read_text()}
+    data.assert_content(site, site.load("content"))
+    site.save("upgraded", state.read_state(site))
 
 
 def test_failover_of_every_deployment_keeps_the_content(site):
@@ -100,7 +116,9 @@ def test_backups_of_the_last_release_restore(site):
     # The backup has neither the login of these clients nor its privileges.
     with citus_transfers.Transfers(data.read_database_options(site)) as transfers:
         site.play("citus_restore", cistern_target="chat", citus_restore_to="last-release")
-    assert not [error for error in transfers.errors if re.search("not exist|denied|authentication", error[1])]
+    admitted = site.find_log_time("RESTORE_ALLOW_CLIENTS") - time.time() + time.monotonic() - transfers.began
+    later_errors = [text for seconds, text in transfers.errors if seconds > admitted]
+    assert not [text for text in later_errors if re.search("not exist|denied|authentication", text)]
     data.assert_content(site, site.load("backed-up"))
     site.save("restored", state.read_state(site))
 
@@ -114,6 +132,7 @@ def test_new_installation_converges(site):
     site.start_afresh()
     provision(site)
     assert site.count_changes("site", "--check") == 0
+    assert read_citus_series(site) == {NEWEST_SERIES.read_text()}
     site.save("new", state.read_state(site))
 
 

@@ -1,8 +1,7 @@
 ---
-# PostgreSQL 17 from apt.postgresql.org and Citus from repos.citusdata.com. These are the role's defaults, pinned here. To upgrade, change the version
-# here and run cistern.core.citus_upgrade.
+# PostgreSQL 17 from apt.postgresql.org and Citus from repos.citusdata.com. A new cluster gets the newest Citus series, and keeps it.
+# Only cistern.core.citus_upgrade changes the versions.
 postgresql_version: "17"
-citus_version: "13.4"
 # Patroni promotes the synchronous standby of a group whose primary fails.
 citus_ha: true
 citus_pgbouncer: true
