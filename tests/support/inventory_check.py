@@ -28,7 +28,7 @@ from example_passwords import VAULT_PASSWORD
 
 ROOT = Path(__file__).resolve().parents[2]
 VAULT_SECRETS = [("default", VaultSecret(VAULT_PASSWORD.encode()))]
-SUITES = ("", "bullseye", "bookworm", "trixie", "jammy", "noble", "resolute")
+SUITES = ("", "bullseye", "bookworm", "trixie", "forky", "jammy", "noble", "resolute")
 RUN_OPTIONS = {"ansible_run_tags": ["all"], "ansible_skip_tags": [], "ansible_check_mode": False}
 LAB_ADDRESS = re.compile(r"\b10\.213\.\d+\.\d+")
 

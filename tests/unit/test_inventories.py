@@ -36,7 +36,8 @@ def test_production_inventory_has_a_standby_in_every_citus_group():
 def test_application_has_its_own_user_without_administrative_commands(environment):
     variables = {}
     for path in ROOT.glob(f"inventories/{environment}/group_vars/*/*.yml"):
-        variables |= yaml.safe_load(path.read_text(encoding="utf-8")) if path.name != "vault.yml" else {}
+        if path.name != "vault.yml" and path.parent.name != "sessions":
+            variables |= yaml.safe_load(path.read_text(encoding="utf-8"))
     [user] = [each for each in variables["redis_users"] if each["name"] == variables["app_env_redis_user"]]
     [declared] = users.build_declared_users(build_instance(redis_mode="sentinel", redis_users=[user]))
     assert not acl.list_admin_commands(declared.rules)

@@ -49,7 +49,7 @@ TLS = {"redis_tls": "required"}
 CLUSTER = {"redis_mode": "cluster", "redis_cluster_replicas": 0, "redis_sentinel_config": {}}
 # {name: (example, extra variables, groups whose order has a documented meaning)}
 VARIANTS = {
-    "production": ("production", FEATURES | PROXIES, []),
+    "production": ("production", FEATURES | PROXIES | {"redis_tls": "off"}, []),
     "production-tls": ("production", FEATURES | PROXIES | TLS, ["cache", "sessions"]),
     "production-cluster": ("production", FEATURES | TLS | CLUSTER, []),
     "staging": ("staging", FEATURES | TLS | {"redis_tls_clients": "mtls"}, []),

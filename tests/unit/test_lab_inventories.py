@@ -20,7 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SKIPPED = re.compile(r"(^|/)\.|/node_modules|^(tests/changes/stacks|tests/unit/cases|bench/inventory|collections)\b")
 EXAMPLES = {f"inventories/{name}/hosts.yml" for name in ("dev", "staging", "production")}
 # These only start machines. Their tests write the inventories for Cistern, or do not run it.
-WITHOUT_SERVERS = [f"molecule/{name}/inventory.yml" for name in ("project", "quickstart", "setup")]
+WITHOUT_SERVERS = [f"molecule/{name}/inventory.yml" for name in ("production", "project", "quickstart", "setup")]
 WITHOUT_SERVERS += ["tests/conformance/inventory/hosts.yml"]
 # Files that a lab run creates in lab/.state, and that inventories read.
 STATE_FILES = {

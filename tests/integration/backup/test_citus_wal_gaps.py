@@ -244,7 +244,11 @@ def test_backup_with_a_damaged_page_is_restored_and_expired_around(cluster):
         file.seek(8192 + 4000)
         file.write(b"damage")
     worker.start()
-    for _backup in range(3):
+    [intact] = read_repository(cluster).backups[worker.name]
+    for number in range(4):
+        if number == 1:  # Retention would keep the last intact backup, and a restore would prefer it.
+            options = (f"--config={worker.directory}/pgbackrest.conf", f"--stanza={worker.name}")
+            run_as_os_user("pgbackrest", *options, f"--set={intact.label}", "expire")
         run_job(cluster, cluster.coordinator, "full")
         with raises(Damaged, "BACKUP_PAGE_CHECKSUM_ERRORS"):
             run_job(cluster, worker, "full")
