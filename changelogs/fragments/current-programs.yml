@@ -7,5 +7,9 @@ fixed:
   - >-
     Rejected S3 credentials are no longer reported as a missing or corrupt repository. pgBackRest's errors name a wrong region or clock, and an
     overloaded object store counts as unreachable.
+  - A run starts the socket that disconnects hung Citus workers if it is inactive. It was off until Patroni's next start.
+  - A change of a Redis unit that the process does not inherit, such as a dependency, no longer restarts the server.
 changed:
+  - The first run after the upgrade restarts the PostgreSQL exporters. It restarts no Redis server, Sentinel or PostgreSQL.
+  - "`inventories/production` follows the whole production checklist."
   - The collection requires a release of `community.postgresql` before 6.0.

@@ -34,6 +34,9 @@ systemctl show --property=Id,MainPID '*.service'
 printf 'Id=postgres\\nMainPID=%s\\n' "$(pgrep --oldest --exact postgres)"
 """
 SETTINGS = "SELECT name, setting, pending_restart FROM pg_settings WHERE source NOT IN ('default', 'client')"
+IGNORED_SUBJECTS = re.compile("XXXX")
+IGNORED_LINES = re.compile("XXXX")
+RANDOM_TEXT = re.compile("XXXX")
 
 
 def read_state(site):
@@ -61,7 +64,16 @@ def _read_machine(host):
 
 
 def list_differences(actual, expected):
-    return []
+    """Return the lines of a diff between two results of read_state(), apart from what is random or historical."""
+    found = []
+    for subject in sorted(name for name in {*actual, *expected} if not IGNORED_SUBJECTS.search(name)):
+        old, new = (_normalize(state.get(subject, [])) for state in (actual, expected))
+        found += difflib.unified_diff(old, new, subject, "new installation", n=0, lineterm="")
+    return found
+
+
+def _normalize(lines):
+    return [RANDOM_TEXT.sub("*", " ".join(line.split())) for line in lines if line and not IGNORED_LINES.search(line)]
 
 
 def read_processes(site):
