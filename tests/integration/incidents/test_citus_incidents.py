@@ -191,6 +191,8 @@ def test_incident(site, row):
 
 def test_doctor_reports_a_frozen_worker_as_the_cause(site):
     worker = site.cluster.workers[0]
+    # Only the postmaster is frozen, so a pooled session of an earlier test could still use its connection.
+    site.restart_pooler()
     os.kill(worker.process.pid, signal.SIGSTOP)
     try:
         first, *others = site.diagnose().document["findings"]
