@@ -14,6 +14,7 @@ import re
 import shutil
 import socket
 import tempfile
+import threading
 from pathlib import Path
 from unittest import mock
 
@@ -47,6 +48,10 @@ def run_module(name, arguments, check=False):
             patch_module_args({**arguments, "_ansible_check_mode": check}),
             # Ansible would accumulate warnings for the lifetime of the process.
             mock.patch.object(AnsibleModule, "warn", lambda _module, warning, **_: warnings.append(warning)),
+            # AnsibleModule installs a signal handler, which only the main thread can do.
+            contextlib.nullcontext()
+            if threading.current_thread() is threading.main_thread()
+            else mock.patch("signal.signal"),
             contextlib.redirect_stdout(output),
             contextlib.suppress(SystemExit),
         ):
