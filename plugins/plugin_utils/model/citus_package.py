@@ -46,6 +46,8 @@ class PackageChanges:
     selection: str
     upgrades: dict[str, Upgrade]
     downgrades: list[str]
+    # The Citus packages of another series.
+    replaced: list[str]
     # The installed Citus extensions.
     extensions: list[str]
 
@@ -176,5 +178,6 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
         selection="hold" if packages.hold else "install",
         upgrades=upgrades,
         downgrades=find_downgrades(upgrades | replaced),
+        replaced=[name for name in replaced if name != node.package],
         extensions=[name for name, each in model.report.database.extensions.items() if each.installed_version],
     )

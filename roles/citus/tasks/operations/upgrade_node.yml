@@ -10,6 +10,13 @@
       cistern.core.managed_files:
         files: "{{ __citus_packages.files }}"
 
+    # APT 3 does not remove a held package to resolve a conflict, even with --allow-change-held-packages.
+    - name: Remove the apt hold on the previous Citus series
+      cistern.core.apt:
+        name: "{{ __citus_packages.replaced }}"
+        selection: install
+      when: __citus_packages.replaced != [] and not ansible_check_mode
+
     - name: Install the packages without a restart
       cistern.core.apt:
         name: "{{ __citus_offered.install }}"
