@@ -33,10 +33,27 @@ PROCESSES = """
 systemctl show --property=Id,MainPID '*.service'
 printf 'Id=postgres\\nMainPID=%s\\n' "$(pgrep --oldest --exact postgres)"
 """
+PRIVILEGES = """
+SELECT oid::regprocedure::text AS name, unnest(proacl)::text AS privilege FROM pg_proc ORDER BY 1, 2
+"""
 SETTINGS = "SELECT name, setting, pending_restart FROM pg_settings WHERE source NOT IN ('default', 'client')"
-IGNORED_SUBJECTS = re.compile("XXXX")
-IGNORED_LINES = re.compile("XXXX")
-RANDOM_TEXT = re.compile("XXXX")
+# The backup jobs' results, locks and caches, bytecode, and Patroni's copy of the previous configuration.
+IGNORED_SUBJECTS = re.compile(r"/var/lib/cistern/\w+-backup/[^/]+/|/__pycache__|/postgresql\.conf\.backup$")
+# Only the owner and mode of these files are compared.
+RANDOM_FILES = re.compile(r"(\.(crt|key|pem|password)|/machine-id)$")
+# Servers, Sentinel and .env keep these lines in the order of their history.
+UNORDERED_SUBJECTS = re.compile(r"(/sentinel\.conf|/\.env)$")
+IGNORED_LINES = re.compile(
+    # Which server is the primary.
+    r"^(replicaof|slaveof|sentinel (known-replica|\w+-epoch))\b"
+    r"|primary_conninfo|primary_slot_name|synchronous_standby_names|in_hot_standby|'transaction_read_only'"
+    # Units that run only at the first boot.
+    r"|^(ldconfig|systemd-(journal-catalog-update|sysusers|update-done))\.service +loaded"
+    # A dump omits the privileges that existed when an extension's script last granted one. PRIVILEGES has them all.
+    r"|^\\(un)?restrict |^GRANT ALL ON FUNCTION pg_catalog\."
+)
+# Hashes of generated passwords, and the IDs and primaries of Sentinels.
+RANDOM_TEXT = re.compile(r"(?<=#)[0-9a-f]{64}|\b[0-9a-f]{40}$|(?<=^sentinel monitor )(\S+) \S+")
 
 
 def read_state(site):
@@ -52,6 +69,7 @@ def read_state(site):
     for name, node in site.citus.nodes.items():
         found[f"{name}: pg_settings"] = [*map(str, node.rows(SETTINGS))]
     for group, node in site.citus.wait_until_redundant().items():
+        found[f"group {group}: privileges"] = [*map(str, node.rows(PRIVILEGES))]
         client = f"cd /; runuser -u postgres -- /usr/lib/postgresql/{node.vars['postgresql_version']}/bin"
         found[f"group {group}: dump"] = node.run(f"{client}/pg_dumpall --schema-only --no-role-passwords").splitlines()
     return found
@@ -67,13 +85,18 @@ def list_differences(actual, expected):
     """Return the lines of a diff between two results of read_state(), apart from what is random or historical."""
     found = []
     for subject in sorted(name for name in {*actual, *expected} if not IGNORED_SUBJECTS.search(name)):
-        old, new = (_normalize(state.get(subject, [])) for state in (actual, expected))
+        count = 1 if RANDOM_FILES.search(subject) else None
+        old, new = (_normalize(state.get(subject, [])[:count]) for state in (actual, expected))
+        if UNORDERED_SUBJECTS.search(subject):
+            old, new = sorted(old), sorted(new)
         found += difflib.unified_diff(old, new, subject, "new installation", n=0, lineterm="")
     return found
 
 
 def _normalize(lines):
-    return [RANDOM_TEXT.sub("*", " ".join(line.split())) for line in lines if line and not IGNORED_LINES.search(line)]
+    return [
+        RANDOM_TEXT.sub(r"\1*", " ".join(line.split())) for line in lines if line and not IGNORED_LINES.search(line)
+    ]
 
 
 def read_processes(site):
