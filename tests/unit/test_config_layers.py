@@ -7,6 +7,7 @@ from fast_yaml import load_yaml
 
 ROOT = Path(__file__).resolve().parents[2]
 INVENTORIES = sorted(path.parent for name in ("hosts", "inventory") for path in ROOT.glob(f"*/*/{name}.yml"))
+INVENTORIES.remove(ROOT / "molecule/production")  # It overrides the sizes in inventories/production.
 LEVELS = {"config": "everything", "group_config": "group", "host_config": "host"}
 LAYERS = {f"{role}_{layer}": level for role in ("redis", "citus") for layer, level in LEVELS.items()}
 

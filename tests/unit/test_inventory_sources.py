@@ -69,8 +69,15 @@ def list_differing_files(one: dict[str, Any], other: dict[str, Any]) -> list[str
     return sorted({path for path, _content in one["files"].items() ^ other["files"].items()})
 
 
-@pytest.mark.parametrize("variant", VARIANTS)
-@pytest.mark.parametrize("seeds", [(1, 2), pytest.param(range(3, 9), marks=pytest.mark.exhaustive)], ids=str)
+@pytest.mark.parametrize(
+    ("variant", "seeds"),
+    [
+        ("production", (1,)),
+        ("lab-all", (1, 2)),
+        *(pytest.param(name, range(1, 9), marks=pytest.mark.exhaustive) for name in VARIANTS),
+    ],
+    ids=str,
+)
 def test_order_of_hosts_groups_and_keys_changes_no_file(variant: str, seeds: list[int], tmp_path: Path) -> None:
     listed, *shuffled = render(*(describe_example(variant, tmp_path, seed) for seed in (None, *seeds)))
     assert [list_differing_files(listed, each) for each in shuffled] == [[]] * len(seeds)

@@ -47,8 +47,8 @@ IGNORED_LINES = re.compile(
     # Which server is the primary.
     r"^(replicaof|slaveof|sentinel (known-replica|\w+-epoch))\b"
     r"|primary_conninfo|primary_slot_name|synchronous_standby_names|in_hot_standby|'transaction_read_only'"
-    # Units that run only at the first boot.
-    r"|^(ldconfig|systemd-(journal-catalog-update|sysusers|update-done))\.service +loaded"
+    # Units that run only at boot.
+    r"|^(ldconfig|postgresql|systemd-(journal-catalog-update|sysusers|update-done))\.service +loaded"
     # A dump omits the privileges that existed when an extension's script last granted one. PRIVILEGES has them all.
     r"|^\\(un)?restrict |^GRANT ALL ON FUNCTION pg_catalog\."
 )

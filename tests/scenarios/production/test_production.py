@@ -138,5 +138,9 @@ def test_new_installation_converges(site):
 
 @pytest.mark.parametrize("moment", ["upgraded", "restored"])
 def test_state_equals_that_of_a_new_installation(site, moment):
-    differences = state.list_differences(site.load(moment), site.load("new"))
+    states = [site.load(moment), site.load("new")]
+    if moment == "restored":  # Sentinel's failovers made Redis rewrite these files. Its CONFIG and ACL are compared.
+        rewritten = re.compile(r"/etc/redis/redis[\w-]*\.conf$")
+        states = [{name: lines for name, lines in each.items() if not rewritten.search(name)} for each in states]
+    differences = state.list_differences(*states)
     assert not differences, "\n".join(differences)

@@ -38,6 +38,10 @@ def fake_server(monkeypatch):
         def __exit__(self, *_):
             pass
 
+        def database(self):
+            """The backup has no outdated extension."""
+            return contextlib.nullcontext(types.SimpleNamespace(fetch_rows=lambda *_: []))
+
         def inspect_data(self):
             return temporary_postgres.RestoredData(**found.counted)
 
