@@ -11,6 +11,9 @@ CREATE FUNCTION citus_internal.metadata(target_group int) RETURNS jsonb LANGUAGE
         'tables', (
             SELECT coalesce(jsonb_agg(to_jsonb(p) || jsonb_build_object(
                 'schema', c.relnamespace::regnamespace::text, 'name', c.relname, 'owner', pg_get_userbyid(c.relowner),
+                'grants', (
+                    SELECT coalesce(jsonb_agg(jsonb_build_array(privilege_type, rolname)), '[]')
+                    FROM aclexplode(c.relacl) JOIN pg_roles r ON r.oid = grantee),
                 'columns', (
                     SELECT string_agg(format('%I %s', attname, format_type(atttypid, atttypmod)), ', ' ORDER BY attnum)
                     FROM pg_attribute WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped))), '[]')
@@ -39,6 +42,7 @@ CREATE FUNCTION citus_internal.accept_metadata(payload jsonb) RETURNS void LANGU
 SET search_path = pg_catalog SET client_min_messages = warning AS $$
 DECLARE
     item jsonb;
+    privilege jsonb;
     old regclass;
     place text;
     names jsonb := '{}';
@@ -62,6 +66,9 @@ BEGIN
         EXECUTE format('CREATE SCHEMA IF NOT EXISTS %I', item ->> 'schema');
         EXECUTE format('CREATE TABLE IF NOT EXISTS %s (%s)', place, item ->> 'columns');
         EXECUTE format('ALTER TABLE %s OWNER TO %I', place, item ->> 'owner');
+        FOR privilege IN SELECT g FROM jsonb_array_elements(item -> 'grants') g JOIN pg_roles ON rolname = g ->> 1 LOOP
+            EXECUTE format('GRANT %s ON %s TO %I', privilege ->> 0, place, privilege ->> 1);
+        END LOOP;
         INSERT INTO pg_dist_partition VALUES (place::regclass, (item ->> 'partmethod')::"char", item ->> 'partkey',
             (item ->> 'colocationid')::int, (item ->> 'repmodel')::"char", (item ->> 'autoconverted')::boolean);
         names := names || jsonb_build_object(item ->> 'logicalrelid', place);
