@@ -23,7 +23,21 @@
         state: present
         update_cache: true
         allow_change_held_packages: true
+      register: __citus_installed
+      # With any_errors_fatal, a rescue section here would end the run with exit code 0.
+      ignore_errors: true
       when: __citus_packages.upgrades != {} and not ansible_check_mode
+
+    - name: Restore the apt hold on the previous Citus series
+      cistern.core.apt:
+        name: "{{ __citus_packages.replaced }}"
+        selection: "{{ __citus_packages.selection }}"
+      when: __citus_installed is failed and __citus_packages.replaced != []
+
+    - name: Stop if the packages could not be installed
+      ansible.builtin.fail:
+        msg: "{{ __citus_installed.msg }}"
+      when: __citus_installed is failed
 
     - name: Load the upgraded unit files
       ansible.builtin.systemd_service:
