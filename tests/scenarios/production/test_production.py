@@ -141,6 +141,7 @@ def test_state_equals_that_of_a_new_installation(site, moment):
     states = [site.load(moment), site.load("new")]
     if moment == "restored":  # Sentinel's failovers made Redis rewrite these files. Its CONFIG and ACL are compared.
         rewritten = re.compile(r"/etc/redis/redis[\w-]*\.conf$")
-        states = [{name: lines for name, lines in each.items() if not rewritten.search(name)} for each in states]
+        for each in states:
+            each |= {name: lines[:1] for name, lines in each.items() if rewritten.search(name)}  # owner and mode
     differences = state.list_differences(*states)
     assert not differences, "\n".join(differences)
