@@ -32,7 +32,9 @@
       cistern.core.apt:
         name: "{{ __citus_packages.replaced }}"
         selection: "{{ __citus_packages.selection }}"
-      when: __citus_installed is failed and __citus_packages.replaced != []
+      when:
+        - __citus_installed is failed
+        - __citus_packages.replaced != []
 
     - name: Stop if the packages could not be installed
       ansible.builtin.fail:
