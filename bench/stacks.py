@@ -147,6 +147,7 @@ class Services(Stack):
         Case("cache_invalidate", "cache_family=message"),
         Case("cache_report", f"cache_report_dir={provisioners.STATE}/reports", modes=(False,)),
         Case("redis_rebalance", "cistern_target=feed"),
+        Case("redis_restore_test", "cistern_target=scratch redis_restore_test_source=bench cistern_confirm=scratch"),
         checked(
             "redis_adopt",
             f"cistern_target=adopted redis_adopt_dir={provisioners.STATE}/adopted",

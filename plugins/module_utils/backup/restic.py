@@ -117,9 +117,14 @@ class _Progress:
 
 
 class Restic:
-    """A restic client for one repository. `credentials` and `state` are directories."""
+    """A restic client for one repository. `credentials` and `state` are directories.
 
-    def __init__(self, repository: str, environment: Mapping[str, str], credentials: str, state: str) -> None:
+    Without `takes_locks`, a concurrent prune can make a read fail. It cannot change what a read returns.
+    """
+
+    def __init__(
+        self, repository: str, environment: Mapping[str, str], credentials: str, state: str, takes_locks: bool = True
+    ) -> None:
         self.repository = repository
         # A command prefix, such as one that changes the user.
         self.launcher: list[str] = []
@@ -138,6 +143,7 @@ class Restic:
             **environment,
         }
         self._options = _build_sftp_options(self.repository, os.path.join(credentials, "ssh.key"), state)
+        self._options += [] if takes_locks else ["--no-lock"]
 
     def call(self, *words: str, seconds: float | None = None, cwd: str | None = None) -> str:
         """Run restic and return its output. `seconds` is a timeout. Raises BackupFailed."""

@@ -156,7 +156,9 @@ class Job(job.Job[Config, State]):
         }
         for name, text in files.items():
             fs.write_text(os.path.join(directory, name), text, 0o600)
-        found = Restic(source.repository, source.environment, directory, directory)
+        # The sandbox makes every directory read-only that does not belong to this job.
+        is_directory = source.repository.startswith("/")
+        found = Restic(source.repository, source.environment, directory, directory, takes_locks=not is_directory)
         found.timeout = self.restic.timeout
         return found, request.series
 
