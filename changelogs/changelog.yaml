@@ -117,6 +117,8 @@ releases:
         - No planned operation gives keys to a server whose clock is over 5 seconds off. A clock that was ahead deleted keys before they expired.
         - "`cistern.core.reboot` saves the Redis data first, and stops if that fails."
         - Redis point-in-time recovery covers the idle time between writes in new backups. A restore to such a time used an earlier backup.
+        - A Redis restore can read the repository of another deployment from a directory.
+        - A `redis_version` that no repository offers is refused before it is pinned, also in check mode.
         - Backups work on Valkey 9.1 with expiring hash fields, and with pgBackRest 2.60 after a changed setting or a damaged page.
         - With the `default` user disabled, Valkey's dual-channel replication, atomic slot migration and coordinated failover work.
         - Redis no longer restarts in every run because of the Search module in a Cluster, or of a `maxclients` above the limit on open files.

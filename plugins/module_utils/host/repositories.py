@@ -207,15 +207,17 @@ def choose_version(
     """
     name, prefix = package.name, package.version
     name, found = find_package(options, name, sources) or find_package(host_options, name, sources) or (name, [])
-    matching = [each for each in found if re.match(rf"{re.escape(prefix)}(\D|$)", each)] if prefix else found
+    pattern = rf"(\d+:)?{re.escape(prefix)}([^\d:]|$)"
+    matching = [each for each in found if re.match(pattern, each)] if prefix else found
     if matching:
         return f"{name}={matching[0]}"
     repositories = " and ".join(f"{source.uri} ({source.suite})" for source in sources)
     if found:
+        where = repositories or "the host's own APT sources"
         raise Missing(
             Finding(
                 "APT_VERSION_UNAVAILABLE",
-                f"{repositories} does not provide {name} version {prefix}; available: {', '.join(found)}",
+                f"{name} has no version {prefix} in {where}; available: {', '.join(found)}",
             )
         )
     known = {
@@ -227,7 +229,7 @@ def choose_version(
     raise Missing(
         Finding(
             "APT_PACKAGE_UNAVAILABLE",
-            f"{name} is neither in the host's own APT sources nor in {repositories}; "
+            f"{name} is not in the host's own APT sources{repositories and f' or in {repositories}'}; "
             f"similar packages: {', '.join(names) or 'none'}",
         )
     )

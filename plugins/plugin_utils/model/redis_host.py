@@ -11,6 +11,7 @@ from ...module_utils.host.certificate import Certificate, CertificateState
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import strip_code
+from ...module_utils.host.repositories import WantedPackage
 from ...module_utils.redis import flavors
 from ...module_utils.redis.flavors import PACKAGE_PREFIXES
 from ...module_utils.redis.inspection.spec import RedisObservation
@@ -66,6 +67,8 @@ class PackageTasks:
     has_current_lists: bool
     # None for the distribution's packages.
     source: Source | None
+    # The version that a repository must offer before it is pinned, unless it is installed.
+    wanted: list[WantedPackage]
     files: list[FileTemplate]
     sources_file: str
     # Whether the repository, its key or the version pin differs.
@@ -344,6 +347,7 @@ class RedisHost(Model):
         prefix = f"{self.flavor.name}-"
         is_held = any(each.hold for name, each in facts.packages.items() if name.startswith(prefix))
         servers = (server, self.flavor.sentinel)
+        needs_version = is_pinned and any(name.startswith(prefix) for name in missing)
         new = [name for name in servers if name in missing and name not in facts.packages]
         is_interrupted = any(installation.format_drop_in_path(name) in facts.programs for name in servers)
         return PackageTasks(
@@ -356,6 +360,7 @@ class RedisHost(Model):
             unknown_reason=facts.versions_unknown_reason,
             has_current_lists=facts.versions_unknown_reason == "" and not source,
             source=source,
+            wanted=[WantedPackage(server, server, self.spec.version)] if needs_version else [],
             files=self.apt_files,
             sources_file=APT_SOURCES,
             changes_repository=bool(observed.differing_files),

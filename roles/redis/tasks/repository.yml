@@ -7,16 +7,16 @@
     update_cache: true
   when: "'ca-certificates' in __redis_apt.missing and not ansible_check_mode"
 
-- name: Verify the repository's signature
+- name: Verify the repository's signature, and that it offers redis_version
   cistern.core.apt_candidates:
-    sources:
-      - "{{ __redis_apt.source
-        | combine({} if __redis_apt.source.key_url else {'key_content': lookup('ansible.builtin.file', __redis_apt.source.key, rstrip=false)}) }}"
+    sources: >-
+      {{ [] if __redis_apt.source is none else [__redis_apt.source
+      | combine({} if __redis_apt.source.key_url else {'key_content': lookup('ansible.builtin.file', __redis_apt.source.key, rstrip=false)})] }}
     path: "{{ __redis_apt.sources_file }}"
-    packages: []
+    packages: "{{ __redis_apt.wanted }}"
   register: __redis_signature
   check_mode: false
-  when: __redis_apt.source is not none
+  when: __redis_apt.source is not none or __redis_apt.wanted != []
 
 - name: Configure the repository, its key and the version pin
   cistern.core.managed_files:

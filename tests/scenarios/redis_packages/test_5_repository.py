@@ -11,6 +11,7 @@ from messages import Message
 
 KEYS = 1000
 # A scheduled backup would interfere with the test.
+READ_APT_FILES = "find /etc/apt -type f -exec md5sum {} + | sort"
 BACKUP = {"repository": "/srv/backup", "password": "throw-away-of-the-backup", "schedule": "yearly", "verify": "yearly"}
 # The same programs under a higher version.
 NEW = f"{redis_archive.SERIES}.99"
@@ -126,12 +127,11 @@ def test_reuses_the_operators_entry_for_the_repository(machine, playbook, vendor
 
 def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machine, playbook, vendor):
     """The imitation of packages.redis.io has a valid certificate and signature, but not the vendor's key."""
-    read_apt_files = "find /etc/apt -type f -exec md5sum {} + | sort"
-    before = machine.run(read_apt_files)
+    before = machine.run(READ_APT_FILES)
     for options in (["--check"], []):
         run = playbook.run({"redis_package_source": "redis.io", "redis_version": NEW}, options, fails=True)
         assert Message("APT_SIGNATURE_INVALID", "redis_apt_repository") in run.messages, run.output
-    assert machine.run(read_apt_files) == before
+    assert machine.run(READ_APT_FILES) == before
 
     rotated = {**vendor, "redis_version": NEW}
     playbook.run(rotated)
@@ -141,11 +141,12 @@ def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machin
     assert fingerprint in machine.run("grep Signed-By /etc/apt/sources.list.d/cistern-redis.sources")
 
 
-def test_rejects_redis_version_that_apt_does_not_offer(all_instances, playbook):
-    before = snapshot(all_instances)
-    run = playbook.run({"redis_version": "8.0.777"}, fails=True)
-    assert Message("APT_VERSION_UNAVAILABLE", "8.0.777") in run.messages, run.output
-    assert snapshot(all_instances) == before
+def test_rejects_redis_version_that_apt_does_not_offer(machine, all_instances, playbook):
+    before = snapshot(all_instances), machine.run(READ_APT_FILES)
+    for options in (["--check"], []):
+        run = playbook.run({"redis_version": "8.0.777"}, options, fails=True)
+        assert Message("APT_VERSION_UNAVAILABLE", "8.0.777") in run.messages, run.output
+    assert (snapshot(all_instances), machine.run(READ_APT_FILES)) == before
 
 
 def test_backup_with_module_keys_is_verified_and_restored(all_instances, playbook):

@@ -23,6 +23,7 @@ PACKAGES = {
     "cistern-test-15-citus-12.1": ("12.1.12.citus-1",),
     "cistern-test-15-citus": ("14.4.0",),
     "cistern-test-15-citus-tools": ("1.0",),
+    "cistern-test-server": ("5:7.0.15-1~deb12u5",),
 }
 
 
@@ -158,7 +159,7 @@ def test_missing_package_or_version_error_lists_the_available_ones(archive, list
         repositories.choose_version(options, package(version="13.2.3"), sources)
     versions = "13.2.10.citus-1, 13.2.2.citus-1, 13.2.1.citus-1"
     where = f"file:{archive.directory} (noble)"
-    assert raised.value == Message("APT_VERSION_UNAVAILABLE", where, "cistern-test-15-citus-13.2", "13.2.3", versions)
+    assert raised.value == Message("APT_VERSION_UNAVAILABLE", "cistern-test-15-citus-13.2", "13.2.3", where, versions)
     with pytest.raises(repositories.Missing) as raised:
         repositories.choose_version(options, package("cistern-test-15-citus-14.0"), sources)
     names = "cistern-test-15-citus, cistern-test-15-citus-12.1, cistern-test-15-citus-13.2"
@@ -186,6 +187,16 @@ def test_finds_a_package_of_the_distribution_on_a_host_without_package_lists(hos
     assert found.install == ["cistern-test-15-citus-13.2=13.2.10.citus-1"]
     with raises(repositories.Missing, "APT_PACKAGE_UNAVAILABLE", "cistern-test-15-citus-12.1"):
         repositories.find_candidates(repositories.Query([], [package("cistern-test-15-citus-14.0")], PATH))
+
+
+def test_version_of_the_distribution_is_compared_without_its_epoch(host_without_lists):
+    def find(version):
+        return repositories.find_candidates(repositories.Query([], [package("cistern-test-server", version)], PATH))
+
+    assert find("7.0").install == ["cistern-test-server=5:7.0.15-1~deb12u5"]
+    for version in ("5", "7.0.1"):
+        with raises(repositories.Missing, "APT_VERSION_UNAVAILABLE", version, "APT sources", "5:7.0.15-1~deb12u5"):
+            find(version)
 
 
 @pytest.mark.parametrize(("old", "new"), [("", ""), ("[", "[arch=hurd-i386 "), ("key.asc", "apt.conf")])
