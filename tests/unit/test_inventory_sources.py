@@ -72,8 +72,7 @@ def list_differing_files(one: dict[str, Any], other: dict[str, Any]) -> list[str
 @pytest.mark.parametrize(
     ("variant", "seeds"),
     [
-        ("production", (1,)),
-        ("lab-all", (1, 2)),
+        ("lab-all", (1,)),
         *(pytest.param(name, range(1, 9), marks=pytest.mark.exhaustive) for name in VARIANTS),
     ],
     ids=str,

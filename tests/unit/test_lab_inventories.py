@@ -120,6 +120,7 @@ def write_mistakes(root: Path) -> Iterator[list[Path]]:
     yield [root / "molecule/smoke/inventory.yml", root / f"{UNKNOWN_KEY}.yml"]
 
 
+@pytest.mark.exhaustive
 def test_inventories_are_valid(tmp_path):
     """Works on copies, so that the result does not depend on the contents of lab/.state."""
     found = sorted(find_inventories())

@@ -18,6 +18,7 @@ def list_scripts(directory: str) -> list[str]:
 @pytest.mark.parametrize(
     ("directory", "name"), [(each, name) for each in ("tests/drill", "bench") for name in list_scripts(each)]
 )
+@pytest.mark.exhaustive
 def test_script_can_be_imported(directory, name):
     """Each needs its own process, because the scripts extend sys.path."""
     subprocess.run([sys.executable, "-c", f"import {name}"], cwd=ROOT / directory, check=True)
@@ -51,6 +52,7 @@ def test_inventories_that_the_drills_name_by_a_relative_path_exist():
         ("sites", "INVENTORIES.values()"),
     ],
 )
+@pytest.mark.exhaustive
 def test_inventories_whose_paths_a_drill_computes_exist(script, paths):
     code = f"from {script} import *; [open(path).close() for path in {paths}]"
     subprocess.run([sys.executable, "-c", code], cwd=ROOT / "tests/drill", check=True)

@@ -89,7 +89,6 @@ def test_backup_verification_keeps_reporting_a_corrupt_backup_until_the_next_bac
     assert run_job(cluster, worker, "verify").message == Message("BACKUP_VERIFY", label)
 
 
-@pytest.mark.smoke
 def test_retention_keeps_the_last_restore_point_before_a_table_was_emptied(cluster):
     coordinator, [worker] = cluster.coordinator, cluster.workers
     coordinator.sql("CREATE TABLE history (id int); SELECT create_distributed_table('history', 'id', shard_count => 2)")

@@ -176,7 +176,7 @@ def test_no_node_expires_the_last_usable_point_for_an_unusable_one(cluster):
     assert list_points(cluster) == ["second", "first"]
 
 
-@pytest.mark.parametrize("index", [0, pytest.param(1, marks=pytest.mark.smoke)], ids=["coordinator", "worker"])
+@pytest.mark.parametrize("index", [0, 1], ids=["coordinator", "worker"])
 def test_no_job_starts_a_repository_in_place_of_an_unmounted_one_and_no_wal_is_lost(cluster, index):
     node = cluster.nodes[index]
     metrics = node.directory / "backup.prom"

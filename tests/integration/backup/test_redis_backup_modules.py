@@ -2,7 +2,6 @@
 
 import time
 
-import pytest
 import redis
 import tally_module
 from local_backups import build_backup_settings, install_backups
@@ -62,7 +61,6 @@ def test_point_in_time_restore_replays_the_commands_of_a_module_from_redis_confi
     assert instance.call("TALLY.GET", "visits") == 7
 
 
-@pytest.mark.smoke
 def test_cluster_restore_copies_module_keys_and_needs_a_confirmation_to_drop_module_state(network):
     variables = {"redis_mode": "cluster", "redis_cluster_replicas": 0, "redis_config": WITH_STATE}
     instance, jobs = start(network, 3, "/usr/local/lib/tally.so", **variables)

@@ -32,7 +32,7 @@ def deploy(network, size=1, mode="standalone", **settings):
 @pytest.mark.parametrize(
     ("mode", "size", "policy", "ttl"),
     [
-        pytest.param("standalone", 1, "allkeys-lru", None, marks=pytest.mark.smoke),
+        ("standalone", 1, "allkeys-lru", None),
         ("standalone", 1, "noeviction", None),
         ("replication", 2, "volatile-lru", 3600),
         ("sentinel", 3, "allkeys-lru", None),

@@ -21,7 +21,6 @@ def configure(nodes, check=False, **options):
     return nodes[0].host.run("redis_cluster", {"cluster": cluster, "password": PASSWORD, "poll": 600, **options}, check)
 
 
-@pytest.mark.smoke
 def test_new_shard_receives_the_redis_function_libraries(network):
     nodes = start_cluster(network, 2)
     for number, node in enumerate(nodes):

@@ -28,7 +28,7 @@ def cache(module_network):
     return deployment
 
 
-@pytest.mark.parametrize("mode", [pytest.param(None, marks=pytest.mark.smoke), "replication", "cluster"])
+@pytest.mark.parametrize("mode", [None, "replication", "cluster"])
 def test_leaving_sentinel_mode_is_the_only_error(cache, mode, monkeypatch):
     monkeypatch.setattr(cache, "sentinels", [])
     expected = Message("REDIS_VARIABLE_FIXED", mode or "standalone", "redis_mode: sentinel")

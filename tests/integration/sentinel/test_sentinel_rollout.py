@@ -21,7 +21,6 @@ def cache(deployment):
     return deployment.wait_until_healthy()
 
 
-@pytest.mark.smoke
 def test_refuses_a_second_sentinel_master_name_for_the_same_servers(cache, monkeypatch):
     monkeypatch.setitem(cache.variables, "redis_sentinel_master_name", "")
     monkeypatch.setitem(cache.variables, "cistern_confirm", "cache")

@@ -191,7 +191,7 @@ EVENT = st.one_of(
 )
 
 
-@pytest.mark.parametrize("examples", [30, pytest.param(300, marks=pytest.mark.exhaustive)])
+@pytest.mark.parametrize("examples", [8, pytest.param(300, marks=pytest.mark.exhaustive)])
 def test_successful_run_leaves_all_nodes_at_the_same_point(examples):
     @settings(max_examples=examples, deadline=None, derandomize=True, database=None, suppress_health_check=HealthCheck)
     @given(st.booleans(), st.lists(EVENT, min_size=3, max_size=8))

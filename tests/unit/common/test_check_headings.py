@@ -48,6 +48,7 @@ def test_error_found_by_inspecting_hosts_is_an_inventory_error_only_if_it_is_abo
     assert extract_codes(result["validation_errors"].items()) == [heading, code]
 
 
+@pytest.mark.exhaustive
 def test_every_data_loss_error_is_reported_under_the_data_at_risk_heading():
     codes = {
         code
