@@ -29,6 +29,7 @@ LOG = provisioners.STATE / "playbooks.log"
 DELAY_SECONDS = 0.05
 # {name: the heading of its column}. Only the first has check mode.
 CONDITIONS = {"small": "Small", "large": "Ten times the hosts", "data": "Large data", "delay": "50 ms of delay"}
+CHECK_MODE = "Check mode"
 PING = "ping, in seconds"
 
 
@@ -36,6 +37,11 @@ class Sample(NamedTuple):
     seconds: float
     # SSH commands on all hosts. They include the lock's renewals and the queries of progress.
     calls: int
+
+
+class Cell(NamedTuple):
+    row: str
+    column: str
 
 
 def run_ansible(stack: Stack, condition: str, program: str, *arguments: object) -> Sample:
@@ -84,12 +90,12 @@ def provision(stack: Stack, condition: str) -> None:
     run_case(stack, "small", last)
 
 
-def format_label(case: Case, is_check_mode: bool) -> str:
-    return f"`{case.playbook}{' --check' if is_check_mode else ''}`"
+def format_label(case: Case) -> str:
+    return f"`{case.playbook}{' --check' if case.modes[-1] else ''}`"
 
 
-def measure(stack: Stack, condition: str, playbooks: set[str], repeat: int) -> Iterator[tuple[str, str]]:
-    """Yield (the label of a row, its cell)."""
+def measure(stack: Stack, condition: str, playbooks: set[str], repeat: int) -> Iterator[tuple[Cell, str]]:
+    """Yield the cells of the stack's table with their text."""
     pings = []
     for case in (each for each in stack.cases if each.playbook in playbooks):
         for is_check_mode in case.modes if condition == "small" else case.modes[-1:]:
@@ -99,28 +105,23 @@ def measure(stack: Stack, condition: str, playbooks: set[str], repeat: int) -> I
                 sample = run_case(stack, condition, case, is_check_mode)
                 rounds.append((sample.seconds, sample.seconds / pings[-1], sample.calls))
             seconds, ratio, calls = map(statistics.median, zip(*rounds, strict=True))
-            label = format_label(case, is_check_mode)
-            print(f"{label:<32}{seconds:6.1f} s{ratio:6.1f} pings{calls:5.0f} calls", flush=True)
-            yield label, f"{ratio:.1f} ({calls:.0f})"
-    yield PING, f"{statistics.median(pings):.1f}"
+            cell = Cell(format_label(case), CONDITIONS[condition] if is_check_mode == case.modes[-1] else CHECK_MODE)
+            print(f"{cell.row:<32}{cell.column:<20}{seconds:6.1f} s{ratio:6.1f} pings{calls:5.0f} calls", flush=True)
+            yield cell, f"{ratio:.1f} ({calls:.0f})"
+    yield Cell(PING, CONDITIONS[condition]), f"{statistics.median(pings):.1f}"
 
 
-def update_page(stack: type[Stack], condition: str, cells: dict[str, str]) -> None:
-    """Replace one column of the stack's table."""
+def update_page(stack: type[Stack], cells: dict[Cell, str]) -> None:
+    """Replace these cells of the stack's table."""
     begin, end = f"<!-- bench/playbooks.py writes {stack.name} -->\n", f"<!-- end of {stack.name} -->"
     before, _begin, rest = report.PAGE.read_text().partition(begin)
     table, _end, after = rest.partition(end)
-    rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in table.splitlines()]
-    columns = {
-        name: {row[0]: row[index] for row in rows[2:]} for heading in rows[:1] for index, name in enumerate(heading)
-    }
-    columns[CONDITIONS[condition]] = cells
-    names = [name for name in CONDITIONS.values() if any(columns.get(name, {}).values())]
-    labels = [format_label(case, mode) for case in stack.cases for mode in case.modes]
+    heading, _rule, *rows = [[text.strip() for text in line.split("|")[1:-1]] for line in table.splitlines()]
+    cells = {Cell(row[0], name): text for row in rows for name, text in zip(heading, row, strict=True)} | cells
+    names = [name for name in (CHECK_MODE, *CONDITIONS.values()) if any(each.column == name for each in cells)]
     lines = [f"| Playbook | {' | '.join(names)} |", "|---|" + "---:|" * len(names)]
-    lines += [
-        f"| {label} | {' | '.join(columns[name].get(label, '') for name in names)} |" for label in (PING, *labels)
-    ]
+    for label in (PING, *map(format_label, stack.cases)):
+        lines.append(f"| {label} | {' | '.join(cells.get(Cell(label, name), '') for name in names)} |")
     report.PAGE.write_text(before + begin + "\n".join([*lines, end]) + after)
 
 
@@ -148,7 +149,7 @@ def main(words: Sequence[str]) -> None:
             finally:
                 subprocess.run([sys.executable, run.HOSTS_PY, "down", "-i", stack.inventory], check=True)
             if selected == own and "BENCH_COLLECTIONS" not in os.environ:
-                update_page(kind, condition, cells)
+                update_page(kind, cells)
 
 
 if __name__ == "__main__":
