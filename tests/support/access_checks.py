@@ -357,6 +357,7 @@ class Machine:
                 ("/var/lib/cistern/citus-backup/*/**", postgres, postgres),
             ]
             rules += [("/var/lib/cistern/citus-backup/*", postgres, postgres)]
+            rules += [(f"/run/cistern-pgbouncer-*{below}", postgres, postgres) for below in ("", "/**")]
         rules += [("/etc/ssl/cistern-redis/**/*.key*", SERVER_USERS, SERVER_USERS)]
         rules += [("/etc/ssl/cistern-redis/**/*.crt", None, SERVER_USERS), ("/etc/ssl/cistern-redis/**", None, ())]
         rules += [("/etc/ssl/cistern-citus/*.key*", ("postgres",), ("postgres",))]
