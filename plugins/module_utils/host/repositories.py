@@ -214,10 +214,12 @@ def choose_version(
     repositories = " and ".join(f"{source.uri} ({source.suite})" for source in sources)
     if found:
         where = repositories or "the host's own APT sources"
+        available = dict.fromkeys(map(versions.extract_upstream, found))
         raise Missing(
             Finding(
                 "APT_VERSION_UNAVAILABLE",
-                f"{name} has no version {prefix} in {where}; available: {', '.join(found)}",
+                f"{name} has no version {prefix} in {where}; available: {', '.join(available)}",
+                "Set one of these versions in the inventory, or another package source",
             )
         )
     known = {

@@ -16,6 +16,8 @@
     packages: "{{ __redis_apt.wanted }}"
   register: __redis_signature
   check_mode: false
+  # Otherwise the machine's other instances, which skip this task, would apply their changes.
+  any_errors_fatal: true
   when: __redis_apt.source is not none or __redis_apt.wanted != []
 
 - name: Configure the repository, its key and the version pin

@@ -144,8 +144,9 @@ def test_vendor_repository_needs_the_pinned_key_or_its_declared_successor(machin
 def test_rejects_redis_version_that_apt_does_not_offer(machine, all_instances, playbook):
     before = snapshot(all_instances), machine.run(READ_APT_FILES)
     for options in (["--check"], []):
-        run = playbook.run({"redis_version": "8.0.777"}, options, fails=True)
+        run = playbook.run({"redis_version": "8.0.777", "redis_config": {"timeout": 777}}, options, fails=True)
         assert Message("APT_VERSION_UNAVAILABLE", "8.0.777") in run.messages, run.output
+    assert "777" not in [each.redis().config_get("timeout")["timeout"] for each in all_instances.values()]
     assert (snapshot(all_instances), machine.run(READ_APT_FILES)) == before
 
 

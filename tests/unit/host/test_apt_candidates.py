@@ -157,7 +157,7 @@ def test_missing_package_or_version_error_lists_the_available_ones(archive, list
     options, sources = lists(archive.source()), [archive.source()]
     with pytest.raises(repositories.Missing) as raised:
         repositories.choose_version(options, package(version="13.2.3"), sources)
-    versions = "13.2.10.citus-1, 13.2.2.citus-1, 13.2.1.citus-1"
+    versions = "13.2.10, 13.2.2, 13.2.1"
     where = f"file:{archive.directory} (noble)"
     assert raised.value == Message("APT_VERSION_UNAVAILABLE", "cistern-test-15-citus-13.2", "13.2.3", where, versions)
     with pytest.raises(repositories.Missing) as raised:
@@ -195,7 +195,7 @@ def test_version_of_the_distribution_is_compared_without_its_epoch(host_without_
 
     assert find("7.0").install == ["cistern-test-server=5:7.0.15-1~deb12u5"]
     for version in ("5", "7.0.1"):
-        with raises(repositories.Missing, "APT_VERSION_UNAVAILABLE", version, "APT sources", "5:7.0.15-1~deb12u5"):
+        with raises(repositories.Missing, "APT_VERSION_UNAVAILABLE", version, "APT sources", "available: 7.0.15"):
             find(version)
 
 

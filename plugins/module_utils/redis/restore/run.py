@@ -143,7 +143,8 @@ class BaseRun(abc.ABC, Generic[State, Self]):
 
 
 def describe_undo(saved: str) -> str:
-    return f"to undo this restore, use {format_extra_variable('redis_restore_to', saved)}"
+    option = format_extra_variable("redis_restore_to", saved)
+    return f"to undo this restore, use {option} and no other redis_restore_* variable"
 
 
 class Run(BaseRun[RestoreState, "Run"]):
