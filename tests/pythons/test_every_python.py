@@ -33,4 +33,8 @@ def test_error_names_a_python_that_is_too_old():
         json.dumps({"ansible_python_interpreter": str(python)}),
     ]
     done = subprocess.run(command, cwd=pythons.ROOT, capture_output=True, text=True, check=False)
-    assert Message("HOST_MODULE_FAILED", "Python 3.8") in extract_messages(done.stdout + done.stderr), done.stdout
+    # The ansible-core releases that no longer support this Python reject it themselves.
+    is_rejected_by_ansible = "requires Python 3.9 or newer on the target. Current version: 3.8" in done.stdout
+    messages = extract_messages(done.stdout + done.stderr)
+    assert done.returncode
+    assert is_rejected_by_ansible or Message("HOST_MODULE_FAILED", "Python 3.8") in messages, done.stdout

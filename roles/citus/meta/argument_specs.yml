@@ -581,8 +581,8 @@ argument_specs:
     description:
       - Upgrades the workers one at a time, then the coordinator. Each node restarts only after a test load of the new libraries. Finally, updates the
         extensions and checks that all nodes have the same versions.
-      - Used by C(cistern.core.citus_upgrade). Installs O(cistern.core.citus#role:main:citus_version) and the newest PostgreSQL minor release.
-      - After a change of O(cistern.core.citus#role:main:postgresql_version), it instead upgrades all nodes together with pg_upgrade. That needs the
+      - Used by C(cistern.core.citus_upgrade). Installs O(cistern.core.citus#role:provision:citus_version) and the newest PostgreSQL minor release.
+      - After a change of O(cistern.core.citus#role:provision:postgresql_version), it instead upgrades all nodes together with pg_upgrade. That needs the
         database name in C(cistern_confirm).
     options:
       citus_upgrade_link:

@@ -19,7 +19,7 @@ argument_specs:
       monitoring_address:
         description:
           - Address on which the machine's exporters listen and at which Prometheus scrapes them. The controller resolves a DNS name.
-          - If empty, the first of O(cistern.core.redis#role:main:redis_address), C(citus_address) and C(ansible_host) that is set.
+          - If empty, the first of O(cistern.core.redis#role:provision:redis_address), C(citus_address) and C(ansible_host) that is set.
           - B(On change:) live. The exporters restart.
         type: str
         default: ''
