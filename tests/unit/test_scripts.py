@@ -59,7 +59,6 @@ def test_inventories_whose_paths_a_drill_computes_exist(script, paths):
 
 
 def test_benchmark_times_every_playbook(monkeypatch):
-    """redis_restore_test runs the tasks of redis_restore, and would need a remote repository."""
     monkeypatch.syspath_prepend(ROOT / "bench")
     timed = {case.playbook for stack in importlib.import_module("stacks").STACKS.values() for case in stack.cases}
-    assert {path.stem for path in ROOT.glob("playbooks/*.yml")} - timed == {"redis_restore_test"}
+    assert {path.stem for path in ROOT.glob("playbooks/*.yml")} - timed == set()

@@ -448,7 +448,7 @@ def test_restore_publishes_the_rollback_backup_before_it_replaces_the_data(run_r
         run_restore()
     *steps, _status = next(lines for lines in published if lines[-1].startswith("load backup"))
     assert [step.split()[0] for step in steps[-3:]] == ["back", "to", "load"]
-    assert steps[-2].endswith("redis_restore_to=4e00c3e7")
+    assert "redis_restore_to=4e00c3e7 and no other" in steps[-2]
 
 
 def test_restore_keeps_a_progress_file_on_disk_while_it_replaces_the_data(run_restore):
