@@ -42,6 +42,9 @@ releases:
         - >-
           If a role other than the database's owner distributes tables, creates objects in the schema `public`, or reads `citus_tables` or
           `citus_stat_activity`, grant it the owner's role. New roles of your own need a grant for temporary tables and large objects.
+        - >-
+          If `redis_version` names a version that only the distribution offers, set `redis_package_source: distribution`. With another source, a run
+          now refuses to install it on a new host.
         - To keep one of the [previous defaults](#changed-defaults), set it in the inventory.
         - In a checkout, install `python3.15`, or set `PYTHON` to its path, for the `make` targets. The installed collection and the hosts do not need it.
       after_upgrade:
@@ -102,6 +105,7 @@ releases:
         - A new release of the installed series in a vendor's repository is a warning of the doctor, and so fails `doctor_strict`.
         - A Redis replica that is down or cannot write to disk at the end of a run is a warning, and so fails `health_strict`.
         - The order of hosts and keys no longer changes any file. In Prometheus, a machine with several inventory hosts takes the name that sorts first.
+        - If one host cannot verify a new Redis repository or version, the play stops on all hosts. To continue without that host, use `--limit`.
         - Runs install packages with `apt-get` instead of Ansible's `apt` module, and no longer install `python3-apt`.
         - "`ansible-doc` lists the variables of the roles `redis` and `citus` under the entry point `provision`. Only the roles validate them."
         - From Redis 7.0, a switchover no longer waits up to 10 seconds for Sentinel's next poll, and a restore blocks writes for up to 5 seconds less.
