@@ -80,7 +80,7 @@ def main() -> None:
     try:
         module.exit_json(find_candidates(module.options), changed=False)
     except Missing as error:
-        module.fail_json(Finding.from_error("APT_UPDATE_FAILED", error).about("Nothing was changed"))
+        module.fail_json(Finding.from_error("APT_UPDATE_FAILED", error).about("No package or version pin was changed"))
 
 
 if __name__ == "__main__":

@@ -73,7 +73,7 @@ def _estimate_data_memory(manifest: Manifest) -> int:
 
 def _download(job: Job, request: FetchRequest, directory: str) -> Backup:
     restic, series = job.open_source_repository(request)
-    found = select_backup(list_backups(restic.snapshots(series)), request.backup)
+    found = select_backup(list_backups(restic.snapshots(series)), request.backup, series)
     if request.part is not None:
         found = _find_shard_snapshot(found, request.part)
     fs.rmtree(directory, ignore_errors=True)

@@ -30,7 +30,7 @@ def main(job: Job) -> ListResult:
         request = job.request(ListRequest) or ListRequest()
         restic, series = job.open_source_repository(request)
         found = list_backups(restic.snapshots(series))
-        wanted = select_backup(found, request.backup) if request.backup else None
+        wanted = select_backup(found, request.backup, series) if request.backup else None
     return ListResult(Finding.step("BACKUP_LIST", f"the repository contains {len(found)} backups"), found, wanted)
 
 
@@ -48,11 +48,11 @@ def read_cached_backups(state_dir: str) -> list[Backup]:
         return []
 
 
-def select_backup(found: Sequence[Backup], wanted: str) -> Backup:
+def select_backup(found: Sequence[Backup], wanted: str, owner: str = "this deployment") -> Backup:
     """Return the backup that `wanted` selects: "latest", an ID prefix or a timestamp. Raises BackupFailed.
 
     For a timestamp, prefer a backup whose AOF covers that time, and add the time to the result as `moment`. Otherwise,
-    return the newest backup taken up to that time.
+    return the newest backup taken up to that time. `owner` names the deployment in the error for an empty list.
     """
     until = None if wanted == "latest" else parse_timestamp(wanted)
     named = [each for each in found if wanted and (each.id.startswith(wanted) or each.original_id.startswith(wanted))]
@@ -60,7 +60,7 @@ def select_backup(found: Sequence[Backup], wanted: str) -> Backup:
         return named[0]
     regular = filter_usable_backups(found)
     if not regular:
-        raise BackupFailed(Finding("BACKUP_REPOSITORY_EMPTY", "the repository contains no backup of this deployment"))
+        raise BackupFailed(Finding("BACKUP_REPOSITORY_EMPTY", f"the repository contains no backup of {owner}"))
     if wanted == "latest":
         return regular[0]
     if until is None:
