@@ -43,7 +43,7 @@ class Authority:
         )
 
     @classmethod
-    def unknown(cls, called="CA of the Citus nodes", until=HOUR, has_key_usage=False):
+    def unknown(cls, called="CA of the Citus nodes", until=HOUR, has_key_usage=True):
         """Return a new CA that no host trusts. By default it has the same name as the Citus role's CA."""
         key, name = ec.generate_private_key(ec.SECP256R1()), _make_name(called)
         builder = _make_builder(name, name, key.public_key(), -HOUR, until, True)
@@ -52,7 +52,7 @@ class Authority:
     def create_intermediate(self, called):
         key = ec.generate_private_key(ec.SECP256R1())
         builder = _make_builder(_make_name(called), self.certificate.subject, key.public_key(), -HOUR, HOUR, True)
-        return Authority(key, _sign(builder, self.key), self)
+        return Authority(key, _sign(builder.add_extension(CA_USAGE, critical=True), self.key), self)
 
     def chain(self):
         """Return this CA's certificate and those of its issuers, as in ca.crt."""

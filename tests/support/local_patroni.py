@@ -131,7 +131,7 @@ class LocalPatroni(contextlib.ExitStack):
 
     def __init__(self, template):
         super().__init__()
-        authority = Authority.unknown(has_key_usage=True)
+        authority = Authority.unknown()
         self.members = [Member(name, template.bin_dir, template.data_dir) for name in GROUPS]
         self.coordinator, self.primary, self.standby = self.members
         for member in self.members:

@@ -15,7 +15,7 @@ TLS_PORT = 7479
 
 @pytest.mark.parametrize("has_password", [True, False])
 def test_only_the_first_replica_is_chosen_to_take_the_backup_when_tls_is_enabled(network, tmp_path, has_password):
-    authority = Authority.unknown()
+    authority = Authority.unknown(has_key_usage=False)
     files = authority.certificate_for(tmp_path / "server")
     tls = {
         "tls-port": TLS_PORT,

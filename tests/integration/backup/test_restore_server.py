@@ -33,7 +33,7 @@ def directory(network):
 def test_server_replicates_the_file(directory, network, tmp_path, uses_tls):
     settings = {}
     if uses_tls:
-        authority = Authority.unknown()
+        authority = Authority.unknown(has_key_usage=False)
         files = authority.certificate_for(tmp_path / "server")
         (tmp_path / "ca.crt").write_text(authority.pem())
         settings = {

@@ -33,7 +33,7 @@ class Etcd:
     """Three members with mTLS. They share an address and a certificate."""
 
     def __init__(self, directory, address):
-        authority, self.directory = Authority.unknown(has_key_usage=True), directory
+        authority, self.directory = Authority.unknown(), directory
         pair = authority.certificate_for(directory / "issued", address=address)
         self.tls = Certificate(*(str(directory / name) for name in ("member.crt", "member.key", "ca.crt")))
         os.rename(pair["sslcert"], self.tls.certificate)

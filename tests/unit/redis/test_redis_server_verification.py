@@ -13,7 +13,8 @@ import redis
 from ansible_collections.cistern.core.plugins.module_utils.doctor import postgres
 from ansible_collections.cistern.core.plugins.module_utils.redis import library_client, tls
 
-OURS, PUBLIC = certificates.Authority.unknown(), certificates.Authority.unknown("a CA that the machine trusts")
+OURS = certificates.Authority.unknown(has_key_usage=False)
+PUBLIC = certificates.Authority.unknown("a CA that the machine trusts")
 PASSWORD = "throw-away"
 SSL_REQUEST = bytes.fromhex("0000000804d2162f")  # PostgreSQL's request to start TLS
 
