@@ -3,6 +3,7 @@
 Each case follows either a run or the doctor's printed fixes. The servers run as a second user, so the tests need root.
 """
 
+import dataclasses
 import grp
 import itertools
 import os
@@ -94,8 +95,14 @@ def create(network, size, mode, value_bytes=16, **variables):
 
 
 def wait_for_content(server, expected, ignore=()):
-    """Compare one server, which may be a node of a cluster."""
-    wait_for(lambda: not workload.list_differences(workload.read(server).without(*ignore), expected), 60)
+    """Compare one server, which may be a node of a cluster. A workload's library has the name of its prefix."""
+
+    def list_differences():
+        found = workload.read(server).without(*ignore)
+        libraries = {name: code for name, code in found.libraries.items() if name not in ignore}
+        return workload.list_differences(dataclasses.replace(found, libraries=libraries), expected)
+
+    wait_for(lambda: not list_differences(), 60)
 
 
 def wait_until_idle(server):
