@@ -509,7 +509,7 @@ argument_specs:
         default: {}
       citus_restore_source:
         description:
-          - Host name of the source cluster's coordinator. Needed if the repository contains several clusters.
+          - Host name of the source cluster's coordinator, or C(<scope>-group0) if it has Patroni. Needed if the repository contains several clusters.
           - B(Operation argument:) applies to one run.
         type: str
         default: ''
