@@ -115,8 +115,9 @@ class CitusWithBackups:
             run_job(cluster, self.node, operation, shown=f"posix:{self.repository}")
 
     def describe_probe(self, changes):
-        node = citus_specs.build_node(citus_backup=self.settings | changes)
-        text = backup.render_pgbackrest_config(node.backup, node, backup.Paths("/locks", "/key", "/known_hosts"))
+        node = replace(citus_specs.build_node(citus_backup=self.settings | changes), data_dir=str(self.node.data_dir))
+        paths = backup.Paths(str(self.node.directory / "locks"), "/key", "/known_hosts")
+        text = backup.render_pgbackrest_config(node.backup, node, paths)
         return ProbeSpec(
             variable="citus_backup",
             unit="",
@@ -259,10 +260,13 @@ def test_password_is_not_replaced_while_the_repository_is_missing(request, try_s
 
 
 def test_read_only_repository_is_refused(citus_backup, try_settings):
-    directory = citus_backup.repository
-    directory.chmod(0o550)
+    repository = citus_backup.repository
+    directories = [repository, repository / "archive", repository / "backup"]
+    for directory in directories:
+        directory.chmod(0o550)
     try:
-        [error] = try_settings(citus_backup, repository={"path": str(directory)})
+        [error] = try_settings(citus_backup, repository={"path": str(repository)})
         assert error.is_critical
     finally:
-        directory.chmod(0o750)
+        for directory in directories:
+            directory.chmod(0o750)
