@@ -8,6 +8,9 @@ from ansible_collections.cistern.core.plugins.plugin_utils.redis.clusters import
 from cluster_view import ClusterView
 from local_deployment import Deployment
 from local_redis import PASSWORD
+from waiting import wait_for
+
+AOF_REWRITE_FIELDS = ("aof_rewrite_in_progress", "aof_rewrite_scheduled")
 
 
 def remove_nodes(deployment, nodes):
@@ -19,6 +22,8 @@ def remove_nodes(deployment, nodes):
     cluster = records.dump(dataclasses.replace(build_cluster_spec(deployment.describe()), leaving=leaving))
     deployment.configure_cluster(poll=600, cluster=cluster)
     for node in nodes:
+        # As redis_remove does: a server ignores SIGTERM while it writes its first AOF after a synchronization.
+        wait_for(lambda node=node: not any(map(node.call("INFO", "persistence").get, AOF_REWRITE_FIELDS)), 120)
         node.service.stop()
     deployment.configure_cluster(poll=600, cluster=cluster)
 
