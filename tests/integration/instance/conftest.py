@@ -4,7 +4,7 @@ from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.host import wait
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection_checks, topology
+from ansible_collections.cistern.core.plugins.module_utils.redis import connection_checks, current_primary
 from local_deployment import Deployment
 
 
@@ -41,5 +41,5 @@ def short_timeouts(monkeypatch):
     fast = SimpleNamespace(
         poll=shorten(wait.poll, 0), until=shorten(wait.until, 1), until_empty=shorten(wait.until_empty, 1)
     )
-    for module in (topology, connection_checks):
+    for module in (current_primary, connection_checks):
         monkeypatch.setattr(module, "wait", fast)
