@@ -2,6 +2,7 @@
 
 import hashlib
 
+import local_aof_check
 import pytest
 import workload
 from ansible_collections.cistern.core.plugins.module_utils.host import fs
@@ -74,7 +75,24 @@ def test_config_rollback_after_a_failed_restart_preserves_keys_acl_users_and_run
     assert instance.get_config("hz") == "20"
     assert instance.client(username="cart", password="password of the cart").ping()
     assert "keys" not in instance.client().command_list()
+    assert instance.get_config("appendonly") == "no"
+    del drop_ins[local_aof_check.get_drop_in(instance)]
     assert read_drop_ins(instance) == drop_ins and not (instance.data_directory / "dump.rdb").exists()
+
+
+@pytest.mark.parametrize("appendonly", [True, False])
+def test_aof_check_follows_the_appendonly_that_a_rollback_keeps(network, appendonly):
+    deployment = Deployment(network, redis_config={"appendonly": not appendonly}).converge()
+    [instance] = deployment.instances
+    expected = workload.write(instance)
+    instance.variables |= {"redis_config": {"appendonly": appendonly}, "cistern_confirm": deployment.name}
+    instance.configure()
+    instance.variables["redis_config"] |= UNSTARTABLE
+    instance.configure()
+    fail_to_start(instance, "restart")
+    workload.assert_content(instance, expected)
+    assert instance.get_config("appendonly") == ("yes" if appendonly else "no")
+    assert local_aof_check.get_drop_in(instance).exists() == appendonly
 
 
 def test_failed_start_of_a_stopped_server_rolls_back_its_acl_file(instance, reconfigure):

@@ -33,6 +33,7 @@ MULTIPLE_ARGUMENTS = (
 GUARDED_DIRECTIVES = ("replicaof", "slaveof", "appendonly", "maxmemory", "maxmemory-policy")
 # These protect the data in the deployment's current mode, which may be newer than the server's process.
 PROTECTIVE_DROP_INS = ("cistern-restart.conf", "cistern-start-guard.conf")
+AOF_CHECK_DROP_IN = "cistern-verify-aof.conf"
 
 # {path: the content and permissions to put back, or None if the file did not exist}
 Files = dict[str, "FileState | None"]
@@ -116,7 +117,13 @@ def build_rollback_files_for_restart(spec: InstanceSpec, state: InstanceState, c
     if new["loadmodule"] != running["loadmodule"]:
         # It also rejects ACL rules with that module's commands.
         text = acl.remove_commands(text, state.missing_commands)
-    return {**record.files, spec.conf.path: dataclasses.replace(conf, text=text)}
+    # The AOF check comes and goes with `appendonly`, which may have changed at runtime since the record.
+    drop_ins = {
+        path: file
+        for path, file in record.files.items()
+        if os.path.basename(path) != AOF_CHECK_DROP_IN or (file and running["appendonly"] == "yes")
+    }
+    return {**drop_ins, spec.conf.path: dataclasses.replace(conf, text=text)}
 
 
 def _format_config_line(name: str, value: str) -> str:
