@@ -12,7 +12,7 @@ from unittest import mock
 
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.host import records
-from ansible_collections.cistern.core.plugins.module_utils.redis import connection
+from ansible_collections.cistern.core.plugins.module_utils.redis import login
 from ansible_collections.cistern.core.plugins.module_utils.redis.instance import apply
 from ansible_collections.cistern.core.plugins.plugin_utils.app_env import dotenv
 from ansible_collections.cistern.core.plugins.plugin_utils.model.doctor import Doctor
@@ -183,7 +183,7 @@ class RedisSite(Site):
         with contextlib.ExitStack() as stack:
             if not is_patient:
                 wait = functools.partial(apply.wait_for_replica_link, seconds=2)
-                stack.enter_context(mock.patch.multiple(connection, SILENCE_SECONDS=1, LOGIN_TIMEOUT_SECONDS=2))
+                stack.enter_context(mock.patch.multiple(login, SILENCE_SECONDS=1, LOGIN_TIMEOUT_SECONDS=2))
                 stack.enter_context(mock.patch.object(apply, "wait_for_replica_link", wait))
             try:
                 self.deployment.converge(restarts_sentinels=True)
