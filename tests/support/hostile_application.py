@@ -61,7 +61,8 @@ DO $do$ DECLARE each record; body text := $$LANGUAGE plpgsql AS 'BEGIN PERFORM t
     FOR each IN SELECT proname, oidvectortypes(proargtypes) AS arguments, proargtypes FROM pg_proc
         WHERE pronamespace = 'pg_catalog'::regnamespace AND prokind <> 'p' AND NOT EXISTS (
             SELECT FROM pg_type WHERE oid = ANY (proargtypes)
-                AND (typtype = 'p' AND typname !~ '^any.' OR typnamespace <> pronamespace))
+                AND (typtype = 'p' AND typname !~ '^any.' OR typnamespace <> pronamespace
+                    OR typname = 'anycompatiblemultirange'))  -- PL/pgSQL of PostgreSQL 15.18 rejects it.
     LOOP
         EXECUTE format('CREATE FUNCTION trap.%I(%s) RETURNS bool %s', each.proname, each.arguments, body);
         -- A literal matches text better than regclass, whatever the order of the schemas.
