@@ -99,6 +99,9 @@ class Instance:
         declared = {**self.vars["redis_config"], **self.vars["redis_group_config"], **self.vars["redis_host_config"]}
         if self.vars["redis_mode"] != "standalone":
             merged.update(_compute_buffers(declared.get("maxmemory")))
+        down_after = self.vars["redis_sentinel_config"].get("down-after-milliseconds")
+        if down_after and self.vars["redis_mode"] == "sentinel":
+            merged["min-replicas-max-lag"] = min(max(int(down_after) // 1000 - 2, 2), 10)
         merged.update(declared)
         merged.update(
             {

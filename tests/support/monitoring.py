@@ -12,13 +12,13 @@ import yaml
 from inventory import ROOT, connect_over_ssh, read_host_vars
 
 PREFIXES = ("monitoring_", "redis_", "citus_", "firewall_")
-GROUPS = ("redis", "redis_sentinel", "citus", "monitoring")
+GROUPS = ("redis", "redis_sentinel", "citus", "citus_etcd", "monitoring")
 SENTINELS = "sentinel"
 FETCH = "import sys, urllib.request as u; sys.stdout.write(u.urlopen(sys.argv[1], timeout=20).read().decode())"
 
 
 def read_machines(inventory):
-    """Return the machines by the name of their first inventory host, or {} if monitoring is disabled."""
+    """Return the machines by the name of their inventory host that sorts first, or {} if monitoring is disabled."""
     hosts_by_group = {group: read_host_vars(inventory, group, "monitoring", PREFIXES) for group in GROUPS}
     machines = {}
     is_enabled = any(
@@ -32,6 +32,7 @@ def read_machines(inventory):
             machine = machines.setdefault(address, Machine(name, host_vars))
             machine.hosts.setdefault(name, host_vars)
             machine.groups.setdefault(group, []).append(name)
+            machine.name = min(machine.name, name)
     return {machine.name: machine for machine in machines.values()}
 
 
@@ -117,7 +118,10 @@ def list_expected_targets(machines, server):
     for machine in machines.values():
         targets.add(("node", machine.name))
         targets |= {("redis", name) for name in machine.groups.get("redis", [])}
-        targets |= {("postgresql", name) for name in machine.groups.get("citus", [])}
+        nodes = machine.groups.get("citus", [])
+        targets |= {("postgresql", name) for name in nodes[:1]}
+        targets |= {("patroni", name) for name in nodes if machine.hosts[name].get("citus_ha")}
+        targets |= {("etcd", name) for name in machine.groups.get("citus_etcd", [])}
         replicated = [name for name in machine.groups.get("redis", []) if _get_redis_mode(machine, name) == SENTINELS]
         sentinel_hosts = machine.groups.get("redis_sentinel", [])[:1] or replicated[:1]
         targets |= {(SENTINELS, name) for name in sentinel_hosts if machine.hosts[name]["monitoring_scrape_sentinels"]}

@@ -191,7 +191,7 @@ def test_adding_a_node_is_refused_if_a_table_calls_untrusted_code(template, defi
 
 @pytest.mark.parametrize(("user", "is_refused"), [(APPLICATION, True), ("reader", False)])
 def test_temporary_domain_counts_only_if_the_owner_can_use_it(cluster, user, is_refused):
-    cluster.sql("CREATE ROLE reader LOGIN")
+    cluster.sql(f"CREATE ROLE reader LOGIN; GRANT TEMPORARY ON DATABASE {DATABASE} TO reader")
     cluster.start_worker()
     with psycopg.connect(**cluster.coordinator.application_options() | {"user": user}) as connection:
         connection.execute("SET citus.enable_ddl_propagation = off; CREATE DOMAIN pg_temp.d int CHECK (random() < 2)")

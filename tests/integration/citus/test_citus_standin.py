@@ -88,9 +88,9 @@ def test_citus_rejects_node_removal_if_run_on_a_worker_or_if_the_node_does_not_e
 def test_citus_refuses_to_add_a_node_that_lacks_the_citus_extension(cluster):
     worker = cluster.workers[-1]
     cluster.sql(f"SELECT citus_remove_node({worker.at})")
-    assert int(worker.sql("SELECT count(*) FROM pg_dist_node")) == len(cluster.workers) + 1, (
-        "a removed worker keeps its metadata"
-    )
+    series = cluster.sql("SELECT split_part(extversion, '-', 1) FROM pg_extension WHERE extname = 'citus'")
+    keeps_metadata = not citus_packages.get_source().is_real or tuple(map(int, series.split("."))) < (13, 3)
+    assert int(worker.sql("SELECT count(*) FROM pg_dist_node")) == (len(cluster.workers) + 1 if keeps_metadata else 0)
     worker.sql("DROP EXTENSION citus")
     assert "assign_distributed_transaction_id" in cluster.refused(f"SELECT citus_add_node({worker.at})")
     worker.sql("CREATE EXTENSION citus")

@@ -54,7 +54,7 @@ def test_restore_contacts_only_members_and_deletes_only_its_own_directory(run, t
     restore |= {"include_patterns": [], "exclude_patterns": []}
     transfer = str(ROOT / "roles/redis/tasks/operations/restore_transfer.yml")
     variables = {"__redis_restore": restore, "__redis_backup": restore, "__redis_restore_listings": {"cache1": []}}
-    variables["redis_deployment"] = "cache"
+    variables |= {"redis_deployment": "cache", "__redis_password": VARIABLES["redis_password"]}
     tasks = [{"include_tasks": transfer, "vars": variables}]
     facts = {"__redis_transfer_local": {"path": f"{tmp_path}/marker"}}
 

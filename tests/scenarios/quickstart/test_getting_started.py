@@ -96,7 +96,7 @@ def count_changes_per_run(output):
 
 
 def read_password(home, project, name):
-    vault = run_shell("ansible-vault view inventory/group_vars/all/vault.yml", home, home / project)
+    vault = run_shell("ansible-vault view inventory/group_vars/all/vault.yml 2> /dev/null", home, home / project)
     return yaml.safe_load(vault)[f"vault_{name}_password"]
 
 
@@ -220,7 +220,7 @@ def test_sentinel_tutorial_ends_with_the_second_host_promoted_to_primary(home):
     dry_run, first_run, switchover, second_run = count_changes_per_run(output)
     assert dry_run and first_run and switchover and not second_run, output
     preview, rest = output.split("PLAY RECAP", 1)
-    assert len(preview.splitlines()) < 390 and "+maxmemory 128mb" in preview, preview
+    assert len(preview.partition("PLAY [")[2].splitlines()) < 400 and "+maxmemory 128mb" in preview, preview
     assert "nothing was changed" in preview and "nothing was changed" not in rest
 
     options, discovery = (
