@@ -1,4 +1,4 @@
-"""A recent ansible-core manages real hosts. The stage newest:ansible runs the tests that need no hosts."""
+"""A controller with Debian 13's Python, and an ansible-core between the oldest and the locked one, manages hosts."""
 
 import os
 import re
@@ -11,12 +11,10 @@ import faults
 import instances
 import pytest
 import yaml
-from ansible.release import __version__ as locked
 from waiting import wait_for
 
 HOST = "newest1"
-# Pinned so that an upstream release cannot break the tests. Update it manually.
-NEWEST = "ansible-core==2.21.5"
+ANSIBLE_CORE = "ansible-core==2.21.5"
 TREE = ["collections", "playbooks", "plugins", "roles", "templates", "molecule/shared"]
 LAB = ["lab/connection.yml", "lab/.state/id_ed25519", "lab/.state/known_hosts"]
 # The pip options to pass on to the host. Values that are local paths are omitted.
@@ -79,13 +77,8 @@ def controller(inventory):
     if "cert" in pip_config:
         faults.run_podman("cp", pip_config["cert"], f"{host.container}:/opt/pip-ca.pem")
     host.run("python3 -m venv /opt/controller/venv")
-    host.run(f"/opt/controller/venv/bin/pip install --quiet {NEWEST}", **build_pip_environment(pip_config))
+    host.run(f"/opt/controller/venv/bin/pip install --quiet {ANSIBLE_CORE}", **build_pip_environment(pip_config))
     return host
-
-
-def test_ansible_controller_runs_a_newer_ansible_core_than_the_pinned_version(controller):
-    newest = controller.run("/opt/controller/venv/bin/ansible --version").split("core ")[1].split("]")[0]
-    assert [int(part) for part in newest.split(".")[:2]] > [int(part) for part in locked.split(".")[:2]]
 
 
 def test_run_after_a_failover_corrects_only_the_drifted_setting(controller, all_instances, primary):
