@@ -13,6 +13,7 @@ from ...host.errors import Failed
 from ...host.findings import Finding
 from .. import proxy, topology
 from ..client import Client
+from ..connection import parse_pairs
 from ..login import ERRORS
 from ..topology import Node
 from .observe import Servers
@@ -60,6 +61,8 @@ class Run:
         # The original values of the changed settings and replica priorities.
         self.changed: dict[str, dict[str, int]] = {}
         self.priorities: dict[str, int] = {}
+        # By endpoint: the commands that undo deny_scripts().
+        self._user_resets: dict[str, list[list[str]]] = {}
         self._drain_signal: Client | None = None
 
     # -- Clients
@@ -108,7 +111,8 @@ class Run:
         return [["CLIENT", "UNPAUSE"]] if self.state.can_pause_writes(endpoint) else []
 
     def restore_settings(self, endpoint: str) -> None:
-        self.servers.execute_and_save(endpoint, *build_config_commands(self.changed[endpoint]))
+        resets = self._user_resets.get(endpoint, [])
+        self.servers.execute_and_save(endpoint, *build_config_commands(self.changed[endpoint]), *resets)
         self.changed.pop(endpoint)
 
     def _change_settings_temporarily(self, endpoint: str, settings: Mapping[str, int]) -> None:
@@ -132,6 +136,18 @@ class Run:
         required = max(minimum, self.get_original_setting(endpoint, REPLICAS))
         self._change_settings_temporarily(endpoint, {REPLICAS: required, LAG: self.settings[endpoint][LAG] or 10})
 
+    def deny_scripts(self, endpoint: str) -> None:
+        """Take EVAL and EVALSHA from all users of a Redis 6.0 server, until its settings are restored.
+
+        Its scripts ignore min-replicas-to-write (luaRedisGenericCommand in src/scripting.c).
+        """
+        names = self.servers.command(endpoint, "ACL", "USERS")
+        rules = {
+            name: parse_pairs(self.servers.command(endpoint, "ACL", "GETUSER", name))["commands"] for name in names
+        }
+        self._user_resets[endpoint] = [["ACL", "SETUSER", name, "-@all", *text.split()] for name, text in rules.items()]
+        self.servers.execute_transaction(endpoint, *(["ACL", "SETUSER", name, "-eval", "-evalsha"] for name in names))
+
     def disable_replication_pings(self, endpoint: str) -> None:
         """Stop the primary from pinging its replicas during a switchover.
 
@@ -152,9 +168,8 @@ class Run:
     def attach_replica(self, endpoint: str, primary: str) -> None:
         # Redis does not report a pause. Keep pings disabled until it ends, so that a later run can detect it.
         original = {name: value for name, value in self.changed.get(endpoint, {}).items() if name != PING}
-        self.servers.execute_and_save(
-            endpoint, *self._build_demotion(endpoint, primary), *build_config_commands(original)
-        )
+        resets = [*build_config_commands(original), *self._user_resets.get(endpoint, [])]
+        self.servers.execute_and_save(endpoint, *self._build_demotion(endpoint, primary), *resets)
         for name in original:
             del self.changed[endpoint][name]
         if self.began is None:

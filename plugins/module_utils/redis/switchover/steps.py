@@ -183,6 +183,7 @@ class RejectWrites(StopWrites):
         self.prepare(target)
         endpoint = self.node.endpoint
         target.set_min_replicas_to_write(endpoint, Block.SWITCHOVER.add_to(target.settings[endpoint][REPLICAS]))
+        target.deny_scripts(endpoint)
 
 
 @dataclass(frozen=True)
