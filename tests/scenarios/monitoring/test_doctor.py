@@ -194,7 +194,7 @@ def test_doctor_reports_partitioned_replica_and_frozen_host(diagnose, primary, r
     wait_for(lambda: str(sentinel.execute_command("SENTINEL", "SENTINELS", "cache")).count("s_down") >= 2, 60)
     faults.freeze_host(frozen)
     cleanup.callback(faults.unfreeze_host, frozen)
-    found = diagnose(doctor_timeout=20)
+    found = diagnose()
     finding = {"unreachable": "HOST_UNREACHABLE", "failed": "HOST_NOT_INSPECTED"}[found.document["hosts"][frozen.name]]
     assert found.code == 2
     assert {("REDIS_REPLICA_LINK_DOWN", isolated.name), ("REDIS_PORT_BLOCKED", isolated.name)} <= found.of("warning")
