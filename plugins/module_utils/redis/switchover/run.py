@@ -62,7 +62,7 @@ class Run:
         self.changed: dict[str, dict[str, int]] = {}
         self.priorities: dict[str, int] = {}
         # By endpoint: the commands that undo deny_scripts().
-        self._user_resets: dict[str, list[list[str]]] = {}
+        self._user_resets: dict[str, list[list[object]]] = {}
         self._drain_signal: Client | None = None
 
     # -- Clients
