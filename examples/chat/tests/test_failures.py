@@ -199,7 +199,7 @@ def test_all_app_endpoints_work_without_the_cache(directory, env, database, port
 
 
 def count_connections(database):
-    query = "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()"
+    query = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'cistern-data'"
     with database.connect() as connection:
         return connection.execute(query).fetchone()[0]
 
