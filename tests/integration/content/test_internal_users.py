@@ -4,6 +4,7 @@ import pytest
 import workload
 from content import MIGRATION_DELAY_MS
 from local_production import APPLICATION, ProductionDeployment
+from local_redis import is_redis_6
 from waiting import wait_for
 
 # Each makes a replica fetch the snapshot through a second connection.
@@ -51,6 +52,7 @@ def test_failover_command(network):
 def test_sentinel_failover(network, options):
     store = ProductionDeployment(network, "sentinel")
     sentinel, [primary] = store.sentinels[0], store.primaries
+    require(not (options and is_redis_6()), "a coordinated failover")
     require(all(option in str(sentinel.call("SENTINEL", "HELP")) for option in options), "a coordinated failover")
     expected = store.write()
     wait_for(lambda: sentinel.client().execute_command("SENTINEL", "FAILOVER", store.name, *options), 60)

@@ -43,6 +43,7 @@ def host(inventory):
         f"mkdir /srv/checkout && echo {base64.b64encode(archive).decode()} | base64 -d | tar -xzC /srv/checkout"
     )
     machine.run("touch /srv/checkout/requirements.lock")  # Python packages stay inside the checkout.
+    machine.run("apt-get update && apt-get install --yes --no-install-recommends python3-venv")
     machine.run("py3versions --default --version > /srv/checkout/.python-version")
     # Unlike a runner, a lab host cannot run containers, so set-up would omit the packages that conflict with Docker's.
     machine.run("echo '#!/bin/sh' > /srv/checkout/lab/probe")
