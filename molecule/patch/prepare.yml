@@ -29,7 +29,7 @@
           Pin: release o=Debian,n=bookworm
           Pin-Priority: 1001
 
-    - name: Install them  # noqa: command-instead-of-module
+    - name: Install them  # noqa: command-instead-of-module - a one-time downgrade of a new test host needs no idempotence
       ansible.builtin.shell: apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get dist-upgrade -qy --allow-downgrades
       changed_when: true
 
