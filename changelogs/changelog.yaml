@@ -115,6 +115,7 @@ releases:
       fixed:
         - Redis and Valkey no longer drop transactions when they load the AOF with the `default` user disabled.
         - On Redis 6.0, a switchover or rolling restart no longer loses the writes that scripts make on the old primary in its last moments.
+          On Redis 6.2, that applied to a killed switchover. On both, scripts now fail with `NOPERM` while writes are blocked.
         - A repair of damaged Redis data files selects the snapshot or the AOF by the writes that each lacks. Above 64 MB, it always used the snapshot.
         - A run removes an unfinished transaction from the end of the AOF, after which Redis 7.0 could drop all later writes.
         - A boot no longer starts an empty Redis server if its AOF is missing while other data files exist.

@@ -79,3 +79,19 @@ def test_run_allows_scripts_after_a_killed_switchover(network, monkeypatch, has_
     run_until_killed(lambda: switch_over(store))
     store.converge()
     assert read_users(primary) == users and primary.client(**APPLICATION).eval(APPEND, 1, "list")
+
+
+def test_abandoned_primary_rejects_scripts_after_a_killed_switchover(network, monkeypatch):
+    store = ProductionDeployment(network, "replication")
+    [primary] = store.primaries
+    monkeypatch.setattr(steps.PromoteReplica, "apply", kill_current_process)
+    run_until_killed(lambda: switch_over(store))
+    # What a Sentinel and the end of the pause would do.
+    for replica in store.instances:
+        if replica is not primary:
+            replica.call("REPLICAOF", "NO", "ONE")
+    wait_for(lambda: not primary.client().info()["connected_slaves"])
+    with contextlib.suppress(redis.ResponseError):  # Redis 6.0 has no pause to end
+        primary.call("CLIENT", "UNPAUSE")
+    with pytest.raises(redis.ResponseError, match="NOREPLICAS|no permissions"):
+        primary.client(**APPLICATION).eval(APPEND, 1, "list")

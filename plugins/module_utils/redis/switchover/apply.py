@@ -13,7 +13,8 @@ during the failover    Sentinel completes it and demotes the old primary, which 
 after the failover     the next run makes the old primary a replica and resets the priorities
 without Sentinel       between `promote` and `follow` there are two primaries; the old one keeps its clients and
                        replicas, and the new one has no replica and rejects writes; the next run demotes it again
-with Redis 6.0         the primary rejects writes until the next switchover or run, and scripts until the next run
+with Redis 6.0         the primary rejects writes until the next switchover or run
+with Redis 6.0 or 6.2  the old primary rejects scripts until the next run
 """
 
 from __future__ import annotations

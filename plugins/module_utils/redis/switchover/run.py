@@ -137,10 +137,12 @@ class Run:
         self._change_settings_temporarily(endpoint, {REPLICAS: required, LAG: self.settings[endpoint][LAG] or 10})
 
     def deny_scripts(self, endpoint: str) -> None:
-        """Take EVAL and EVALSHA from all users of a Redis 6.0 server, until its settings are restored.
+        """Take EVAL and EVALSHA from all users of a Redis 6 server, until its settings are restored.
 
-        Its scripts ignore min-replicas-to-write (luaRedisGenericCommand in src/scripting.c).
+        Before Redis 7.0, scripts ignore min-replicas-to-write (luaRedisGenericCommand in src/scripting.c).
         """
+        if versions.parse(self.state.nodes[endpoint].version) >= (7, 0):
+            return
         names = self.servers.command(endpoint, "ACL", "USERS")
         rules = {
             name: parse_pairs(self.servers.command(endpoint, "ACL", "GETUSER", name))["commands"] for name in names

@@ -202,6 +202,7 @@ class WaitForOffset(SwitchoverStep):
             # The short pause may have expired if this host stalled. Extend it, then check the offsets again.
             target.servers.command(target.old, "CLIENT", "PAUSE", LONG_PAUSE, "WRITE")
             target.set_min_replicas_to_write(target.old, 1)
+            target.deny_scripts(target.old)
         self._wait(target)
 
     def _wait(self, run: Run) -> None:
