@@ -112,10 +112,17 @@ def check_evidence(shows: Mapping[str, str], before: Snapshot, after: Snapshot, 
             yield f"effect: {key} is not in force: expected {text!r}"
 
 
+def list_predicted_hosts(predicted: Run, done: Run) -> set[str]:
+    """Each instance of a machine predicts the change of a file that they share, and the first one makes it."""
+    own = {step.partition(" ")[2].replace("would ", "", 1) for step in predicted.steps if step.startswith("other1:")}
+    is_preempted = own and own <= {step.partition(" ")[2] for step in done.steps}
+    return predicted.changed_hosts - ({"other1"} - done.changed_hosts if is_preempted else set())
+
+
 def check_prediction(predicted: Run, done: Run, restarted: list[str]) -> Iterator[str]:
     if bool(predicted.code) != bool(done.code):
         yield f"check mode: exit code {predicted.code}, but the run's was {done.code}: {predicted.failure}"
-    elif predicted.changed_hosts != done.changed_hosts:
+    elif list_predicted_hosts(predicted, done) != done.changed_hosts:
         hosts = sorted(predicted.changed_hosts), sorted(done.changed_hosts)
         yield f"check mode: predicted changes on {hosts[0]}, but the run changed {hosts[1]}"
     if restarted and not any(map(SERVER_START.search, predicted.steps)):
