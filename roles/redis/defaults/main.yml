@@ -60,7 +60,7 @@ redis_flavor: redis
 redis_package_source: distribution
 # An APT repository, such as a mirror or an air-gapped copy.
 redis_apt_repository: {}
-# Version to pin, such as 7.0 or 7.0.15. Empty installs the version that the repository offers, and never upgrades it.
+# Version to pin, such as 7.0 or 7.0.15. Empty installs the version that the repository offers.
 redis_version: ''
 # Whether to put the packages on hold, so that apt upgrade does not restart the servers.
 redis_package_hold: "{{ not redis_unattended_upgrades | bool }}"

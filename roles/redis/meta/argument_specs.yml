@@ -167,7 +167,7 @@ argument_specs:
       redis_version:
         description:
           - Version to pin, such as V(7.0) or V(7.0.15). Directives are checked against it before a host is contacted.
-          - Empty installs the version that the repository offers, and never upgrades it.
+          - Empty installs the version that the repository offers. Only patching updates it.
           - B(On change:) restart. A downgrade is refused. Pinning the installed version, or deleting the variable, is live.
         type: str
         default: ''
