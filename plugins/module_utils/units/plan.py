@@ -39,7 +39,7 @@ def plan_unit_changes(spec: UnitsSpec, state: UnitsState) -> list[UnitsStep]:
     # Back up all unmanaged files before writing any file, because one of those marks the first run as done.
     steps: list[UnitsStep] = [BackUpFile(path, state.backup_paths[path]) for path in unmanaged]
     cleanups = _select_cleanups(state, changed)
-    steps += [StopUnit(name) for name in _select_units_to_stop(spec, state, obsolete) if name not in cleanups]
+    steps += [StopUnit(name) for name in _select_units_to_stop(spec, state, obsolete, changed) if name not in cleanups]
     steps += map(RunCleanup, cleanups)
     kept = _find_mtimes_to_keep(spec, state, changed)
     steps += [RemoveFile(file) if file.absent else WriteFile(file, kept.get(file.path)) for file in changed]
@@ -71,13 +71,17 @@ def _find_mtimes_to_keep(spec: UnitsSpec, state: UnitsState, changed: list[files
     }
 
 
-def _select_units_to_stop(spec: UnitsSpec, state: UnitsState, obsolete: list[str]) -> list[str]:
-    """Return the units to stop. Timers come first, so that they cannot start their services again."""
+def _select_units_to_stop(
+    spec: UnitsSpec, state: UnitsState, obsolete: list[str], changed: list[files.File]
+) -> list[str]:
+    """Return the units to stop. Timers come first, and then their removed jobs, which they can start until then."""
     names = list_unit_names(obsolete) + [unit.name for unit in spec.units if unit.absent]
     timers = [name for name in names if name.endswith(".timer") and _is_active_or_enabled(state, name)]
-    started = [name.removesuffix(".timer") + ".service" for name in timers]
-    others = [name for name in names if name in started or _is_active_or_enabled(state, name)]
-    return list(dict.fromkeys(timers + others + state.running_leftovers))
+    removed = names + list_unit_names(file.path for file in changed if file.absent)
+    jobs = [name.removesuffix(".timer") + ".service" for name in timers]
+    jobs = [job for job in jobs if job in removed or re.sub(r"@.*\.", "@.", job) in removed]
+    others = [name for name in names if _is_active_or_enabled(state, name)]
+    return list(dict.fromkeys(timers + jobs + others + state.running_leftovers))
 
 
 def _select_cleanups(state: UnitsState, changed: list[files.File]) -> list[str]:

@@ -247,14 +247,14 @@ stops_obsolete_timer_before_its_service:
     - [FILE_REMOVE, /etc/systemd/system/b.timer]
     - UNIT_DAEMON_RELOAD
 
-stops_job_of_removed_timer_before_removing_its_template:
+stops_job_of_removed_timer_before_removing_its_template: &template
   # A running job would write its results again after the run has removed them.
   want:
     files:
       /etc/systemd/system/b@.service:
         {path: /etc/systemd/system/b@.service, content: x, owner: root, group: root, mode: '0644', absent: true}
     units: {b@x.timer: {name: b@x.timer, files: [], reloads: [], ready: "", absent: true}}
-  have:
+  have: &scheduled
     files: {/etc/systemd/system/b@.service: {kind: file, text: x, owner: root, group: root, mode: '0644', mtime: 100}}
     units: {b@x.timer: {load: loaded, active: active, enabled: enabled, activated: 1}}
     running_leftovers: [b@x.service, b@without-timer.service]
@@ -262,6 +262,15 @@ stops_job_of_removed_timer_before_removing_its_template:
     - [UNIT_STOP, b@x.timer]
     - [UNIT_STOP, b@x.service]
     - [UNIT_STOP, b@without-timer.service]
+    - [FILE_REMOVE, /etc/systemd/system/b@.service]
+    - UNIT_DAEMON_RELOAD
+
+stops_job_that_its_timer_can_start_after_the_inspection:
+  <<: *template
+  have: {<<: *scheduled, running_leftovers: []}
+  steps:
+    - [UNIT_STOP, b@x.timer]
+    - [UNIT_STOP, b@x.service]
     - [FILE_REMOVE, /etc/systemd/system/b@.service]
     - UNIT_DAEMON_RELOAD
 
