@@ -94,6 +94,7 @@ releases:
         - A long task prints its steps and its progress.
         - A Citus coordinator without workers accepts shards, and without `citus_ha` an application can share its machine.
         - Monitoring and the firewall accept DNS names.
+        - Runs warn if replicas use TLS with Valkey 8.1.0 to 8.1.3, as on Debian 13. A bug in those releases can stop their replication.
       changed:
         - No default changes a Redis server or Sentinel that is in use and that Cistern has not configured (`REDIS_DEFAULT_CHANGES_SERVER`).
         - Deleting an entry from `redis_users` removes that user.

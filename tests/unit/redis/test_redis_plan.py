@@ -67,6 +67,24 @@ def load_case(case):
     return load_instance(spec, {**state, "current": state["running"] or state["on_disk"] or SETTINGS})
 
 
+@pytest.mark.parametrize(
+    ("version", "tls", "is_replicated", "is_affected"),
+    [
+        ("8.1.0", "yes", True, True),
+        ("8.1.3", "yes", True, True),
+        ("8.1.4", "yes", True, False),
+        ("8.0.2", "yes", True, False),
+        ("8.1.1", "no", True, False),
+        ("8.1.1", "yes", False, False),
+    ],
+)
+def test_warns_of_a_valkey_release_whose_tls_replication_can_stop(version, tls, is_replicated, is_affected):
+    spec, state = load_case({})
+    spec = replace(spec, deployment=topology.Deployment("cache", "replication", []) if is_replicated else None)
+    state = replace(state, version=version, wanted={**state.wanted, "tls-replication": tls})
+    assert list_operator_warnings(spec, state) == [Message("REDIS_TLS_REPLICATION_BUG", version, "8.1.4")] * is_affected
+
+
 def test_warns_about_acl_file_risks_and_unmanaged_kernel_parameters():
     """The role manages neither the kernel of a container nor the contents of an ACL file."""
     spec, state = load_case({})
