@@ -45,6 +45,9 @@ releases:
         - >-
           If `redis_version` names a version that only the distribution offers, set `redis_package_source: distribution`. With another source, a run
           now refuses to install it on a new host.
+        - >-
+          With Valkey 8.1.0 to 8.1.3, as on Debian 13, and `redis_tls: required`, upgrade Valkey: a bug can stop replication, and a failover then loses
+          writes. Runs only warn if replication already uses TLS, but refuse to introduce it (`docs/redis/valkey.md`).
         - To keep one of the [previous defaults](#changed-defaults), set it in the inventory.
         - In a checkout, install `python3.15`, or set `PYTHON` to its path, for the `make` targets. The installed collection and the hosts do not need it.
       after_upgrade:
@@ -94,7 +97,6 @@ releases:
         - A long task prints its steps and its progress.
         - A Citus coordinator without workers accepts shards, and without `citus_ha` an application can share its machine.
         - Monitoring and the firewall accept DNS names.
-        - Runs warn if replicas use TLS with Valkey 8.1.0 to 8.1.3, as on Debian 13. A bug in those releases can stop their replication.
       changed:
         - No default changes a Redis server or Sentinel that is in use and that Cistern has not configured (`REDIS_DEFAULT_CHANGES_SERVER`).
         - Deleting an entry from `redis_users` removes that user.

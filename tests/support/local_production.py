@@ -13,7 +13,7 @@ from certificates import HOUR, Authority
 from cluster_view import ClusterView
 from local_backups import build_backup_settings, install_backups
 from local_deployment import Deployment
-from local_redis import is_redis_6
+from local_redis import can_replicate_over_tls, is_redis_6
 from sentinel_health import is_healthy, read_monitors
 from waiting import wait_for
 
@@ -32,7 +32,7 @@ class ProductionDeployment(Deployment):
         (self._ca_dir / "issued").mkdir(parents=True)
         (self._ca_dir / "ca.crt").write_text(self._authority.pem())
         # A Cluster of Redis 6 cannot use TLS.
-        if mode != "cluster" or not is_redis_6():
+        if (mode != "cluster" or not is_redis_6()) and (mode == "standalone" or can_replicate_over_tls()):
             self.tls_options = {"ssl": True, "ssl_ca_certs": self._ca_dir / "ca.crt"}
         self._minutes = itertools.count()
         directives = {"appendonly": True, "maxmemory-policy": "noeviction", "maxmemory": "1gb"}

@@ -80,6 +80,11 @@ def is_redis_6(minor=""):
     return f" v=6.{minor}" in _read_version(find_program("redis-server"))
 
 
+def can_replicate_over_tls():
+    """False for the releases on which a run refuses it (REDIS_TLS_REPLICATION_BUG)."""
+    return not any(f" v=8.1.{patch} " in _read_version(find_program("redis-server")) for patch in range(4))
+
+
 @functools.cache
 def _read_version(program):
     return subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout

@@ -14,7 +14,7 @@ import socket
 import typing
 from collections.abc import Mapping
 
-from ..host import fs
+from ..host import fs, versions
 from ..host.endpoint import Endpoint
 
 if typing.TYPE_CHECKING:
@@ -140,6 +140,14 @@ LEVELS = ("off", "both", LINKED, "required")
 # After failover-timeout (in milliseconds), Sentinel reconfigures a replica that uses a different port of the primary
 # than Sentinel does. This value allows one day between the move of the replicas and that of the Sentinels.
 MIGRATION_FAILOVER_TIMEOUT = ("failover-timeout", "86400000")
+
+
+def can_stall_replication(version: str) -> bool:
+    """Whether a primary of this release, such as "8.1.1", can stop sending its writes over TLS.
+
+    See https://github.com/valkey-io/valkey/pull/2490. Redis has no series 8.1.
+    """
+    return (8, 1, 0) <= versions.parse(version) < (8, 1, 4)
 
 
 def detect_tls_migration_level(settings: Mapping[str, str] | None) -> str:

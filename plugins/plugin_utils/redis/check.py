@@ -205,6 +205,10 @@ class Check:
         if not request.operation:
             yield from changes.warn_of_leftovers(self.spec, self.deployments, observed)
             yield from start_risks.find_starts_without_late_members(covered, observed)
+            for name in covered:
+                yield from tls_checks.refuse_stalling_replication(
+                    self.spec.deployments[name], self._latest, request.confirmed
+                )
         yield from self._clusters.findings
         yield from self._find_skipped_prerequisites()
         yield from self._find_missing_repositories()

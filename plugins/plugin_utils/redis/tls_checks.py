@@ -7,21 +7,28 @@ from dataclasses import dataclass
 
 from ...module_utils.host import versions
 from ...module_utils.host.findings import Finding, Severity
+from ...module_utils.host.safety import Risk
+from ...module_utils.redis import flavors
+from ...module_utils.redis.inspection.spec import RedisObservation
+from ...module_utils.redis.instance.results import InstanceReport
+from ...module_utils.redis.tls import can_stall_replication
 from ..common import certificates, client_cas, external_certificates
 from ..common.certificates import Authority
 from ..common.validation import validate_certificate_names
 from . import tls
 from .certificates import get_ca_path
 from .deployments import Deployments
-from .instance_checks import HIGHEST_PORT
+from .instance_checks import HIGHEST_PORT, get_redis_version
 from .reporting import affect
-from .spec import OFF, REQUIRED, Host, Instance, Sentinel, Spec
+from .spec import OFF, REQUIRED, DeploymentSpec, Host, Instance, Sentinel, Spec
 from .tls import Observed
 
 # The first series with cluster-port, which keeps the cluster bus port fixed when TLS is enabled.
 CLUSTER_TLS_MIN_VERSION = (7, 0)
 # The first series with tls-auth-clients-user, which authenticates a user by certificate.
 CERTIFICATE_LOGIN_MIN_VERSION = (8, 6)
+# The Valkey release that a new host of this system gets. It applies while APT cannot name a candidate.
+VALKEY_BY_RELEASE = {"trixie": "8.1.1"}
 # The protocols that Cistern's clients on the hosts support.
 PROTOCOLS = ("TLSv1.2", "TLSv1.3")
 # The TLS 1.3 cipher suites that clients offer by default, then all of them.
@@ -238,6 +245,54 @@ def _identify_cas(instance: Instance) -> tuple[str, str] | str:
     if instance.ca_certificate:
         return instance.ca_certificate.rstrip("\n"), certificates.read_trusted_cas(instance.ca_dir)
     return instance.ca_dir
+
+
+# -- Against the releases on the hosts
+
+
+def refuse_stalling_replication(
+    deployment: DeploymentSpec, observed: Observed, confirmed: Collection[str]
+) -> Iterator[Finding]:
+    """Yield an error if a deployment would begin to replicate over TLS with a release in which that can stall.
+
+    A deployment that already does so must stay manageable. Its hosts report the bug as a note.
+    """
+    first = deployment.first
+    has_replicas = first.cluster_replicas if first.mode.has_slots else len(deployment.instances) > 1
+    if first.tls != REQUIRED or not has_replicas or deployment.name in confirmed:
+        return
+    affected = {
+        each.name: version
+        for each in deployment.instances
+        if (result := observed.get(each.name))
+        for version in filter(can_stall_replication, _list_versions(each, result))
+    }
+    if affected and not any(_may_replicate_over_tls(tls.get_instance_report(observed, host)) for host in affected):
+        risk = Risk(
+            "REDIS_TLS_REPLICATION_BUG",
+            f"a bug in Valkey {min(affected.values())} can stop replication over TLS, and a failover would then lose "
+            "writes.",
+            "Use Valkey 8.1.4 or later, or Redis, or replicate in plaintext with `redis_tls: both` "
+            "(docs/redis/valkey.md).",
+            deployment.name,
+        )
+        yield affect(risk.finding.about(f"deployment {deployment.name}"), affected)
+
+
+def _list_versions(instance: Instance, observed: RedisObservation) -> list[str]:
+    """Return the release that an instance has or will get, and the one that it runs. An unknown one is ""."""
+    version = get_redis_version(instance, observed) or ""
+    is_exact = len(versions.parse(version)) >= 3
+    if not is_exact and instance.flavor == flavors.VALKEY and instance.package_source == "distribution":
+        version = VALKEY_BY_RELEASE.get(observed.facts.release, "")
+    return [version, (observed.instance and observed.instance.version) or ""]
+
+
+def _may_replicate_over_tls(report: InstanceReport | None) -> bool:
+    if not report or not report.installed or report.installed.mode == "standalone":
+        return False
+    # An inspection that ended early has no health, and did not determine the level.
+    return not report.health or tls.has_tls_between_servers(report.tls)
 
 
 # -- Against the certificates on the hosts

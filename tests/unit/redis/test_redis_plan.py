@@ -81,7 +81,7 @@ def load_case(case):
 def test_warns_of_a_valkey_release_whose_tls_replication_can_stop(version, tls, is_replicated, is_affected):
     spec, state = load_case({})
     spec = replace(spec, deployment=topology.Deployment("cache", "replication", []) if is_replicated else None)
-    state = replace(state, version=version, wanted={**state.wanted, "tls-replication": tls})
+    state = replace(state, version="9.0.0", running_version=version, wanted={**state.wanted, "tls-replication": tls})
     assert list_operator_warnings(spec, state) == [Message("REDIS_TLS_REPLICATION_BUG", version, "8.1.4")] * is_affected
 
 

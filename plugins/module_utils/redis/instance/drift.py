@@ -6,7 +6,7 @@ import os
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ...host import certificate, files, fs, haproxy, kernel, safety, systemd, versions
+from ...host import certificate, files, fs, haproxy, kernel, safety, systemd
 from ...host.certificate import CertificateState
 from ...host.errors import ConfigRejected, Failed, LosesData, Refused
 from ...host.findings import Finding
@@ -158,10 +158,10 @@ def list_operator_warnings(spec: InstanceSpec, state: InstanceState) -> list[str
     found += _list_proxy_notes(spec.deployment_name, spec.users, _has_proxy_login(state))
     if any(user.name == acl.PROMOTED for user in spec.users):
         found.append(explain_ignored_source(spec.deployment_name))
-    # See https://github.com/valkey-io/valkey/pull/2490. Redis has no series 8.1.
-    is_affected = (8, 1) <= versions.parse(state.version) < (8, 1, 4)
-    if is_affected and spec.deployment and state.wanted.get("tls-replication") == "yes":
-        problem = f"a bug in Valkey {state.version} can stop replication over TLS"
+    version = state.running_version or state.version
+    has_replicas = spec.deployment and (spec.deployment.replicas or not spec.deployment.traits.has_slots)
+    if has_replicas and state.wanted.get("tls-replication") == "yes" and tls.can_stall_replication(version):
+        problem = f"a bug in Valkey {version} can stop replication over TLS"
         remedy = "Upgrade to 8.1.4 or later: see docs/redis/valkey.md"
         found.append(Finding("REDIS_TLS_REPLICATION_BUG", problem, remedy))
     if state.undeclared_users:
