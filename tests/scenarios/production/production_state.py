@@ -29,8 +29,10 @@ COMMANDS = {
     "packet filter": "nft --stateless list ruleset 2> /dev/null; true",
     "accounts": "getent passwd | cut -d: -f1,6,7 | sort; getent group | cut -d: -f1,4 | sort",
 }
+# A scheduled job is in the state `start` while it runs.
 PROCESSES = """
-systemctl show --property=Id,MainPID '*.service'
+systemctl list-units --plain --no-legend --type=service --state=running | cut -d ' ' -f 1 |
+  xargs systemctl show --property=Id,MainPID --
 printf 'Id=postgres\\nMainPID=%s\\n' "$(pgrep --oldest --exact postgres)"
 """
 PRIVILEGES = """
