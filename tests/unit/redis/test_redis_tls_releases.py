@@ -3,6 +3,7 @@
 import pytest
 import redis_specs
 from ansible_collections.cistern.core.plugins.module_utils.host import records
+from ansible_collections.cistern.core.plugins.plugin_utils.common.check import build_failure_result
 from ansible_collections.cistern.core.plugins.plugin_utils.redis.check import Check, Request
 from messages import Message
 
@@ -82,6 +83,11 @@ def test_accepts_a_run_that_adds_no_exposure(case):
 def test_refuses_to_migrate_redis_with_tls_to_an_affected_release():
     redis = member("required", "5:7.0.15-1", "7.0.15", package="redis-server")
     assert list_refusals([redis, redis, new()], own=[{"redis_flavor": "redis"}] * 2)
+
+
+def test_refusal_is_listed_as_a_risk_to_the_data():
+    result = build_failure_result(list_refusals([new()] * 3), inspected=["host1", "host2", "host3"])
+    assert list(result["validation_errors"]) == [Message("DATA_AT_RISK")]
 
 
 def test_operation_is_not_refused_because_it_keeps_the_tls_level():
