@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ...module_utils.host import versions
 from ...module_utils.host.findings import Finding, Severity
 from ...module_utils.host.safety import Risk
-from ...module_utils.redis import flavors
+from ...module_utils.redis import flavors, modes
 from ...module_utils.redis.inspection.spec import RedisObservation
 from ...module_utils.redis.instance.results import InstanceReport
 from ...module_utils.redis.tls import can_stall_replication
@@ -289,7 +289,7 @@ def _list_versions(instance: Instance, observed: RedisObservation) -> list[str]:
 
 
 def _may_replicate_over_tls(report: InstanceReport | None) -> bool:
-    if not report or not report.installed or report.installed.mode == "standalone":
+    if not report or not report.installed or report.installed.mode not in modes.LINKED:
         return False
     # An inspection that ended early has no health, and did not determine the level.
     return not report.health or tls.has_tls_between_servers(report.tls)
