@@ -267,7 +267,12 @@ def refuse_stalling_replication(
         if (result := observed.get(each.name))
         for version in filter(can_stall_replication, _list_versions(each, result))
     }
-    if affected and not any(_may_replicate_over_tls(tls.get_instance_report(observed, host)) for host in affected):
+    reports = (tls.get_instance_report(observed, host) for host in affected)
+    linked = [each for each in reports if each and _may_replicate_over_tls(each)]
+    # A cluster that has only primaries uses TLS on its bus, but does not replicate yet.
+    is_fully_observed = all(map(observed.get, deployment.instance_hosts))
+    lacks_replicas = first.mode.has_slots and is_fully_observed and all(each.role == "primary" for each in linked)
+    if affected and (not linked or lacks_replicas):
         risk = Risk(
             "REDIS_TLS_REPLICATION_BUG",
             f"a bug in Valkey {min(affected.values())} can stop replication over TLS, and a failover would then lose "
@@ -288,8 +293,8 @@ def _list_versions(instance: Instance, observed: RedisObservation) -> list[str]:
     return [version, (observed.instance and observed.instance.version) or ""]
 
 
-def _may_replicate_over_tls(report: InstanceReport | None) -> bool:
-    if not report or not report.installed or report.installed.mode not in modes.LINKED:
+def _may_replicate_over_tls(report: InstanceReport) -> bool:
+    if not report.installed or report.installed.mode not in modes.LINKED:
         return False
     # An inspection that ended early has no health, and did not determine the level.
     return not report.health or tls.has_tls_between_servers(report.tls)

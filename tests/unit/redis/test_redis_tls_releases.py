@@ -29,14 +29,17 @@ def list_refusals(observed, request=None, own=(), **variables):
     sentinels = hosts if shared["redis_mode"] == "sentinel" else {}
     result = redis_specs.check(redis_specs.build_inventory(hosts, sentinels, **shared))
     registers = {
-        host: {"__redis_check": result, "__redis_observed": records.dump(each)} for host, each in zip(hosts, observed)
+        host: {"__redis_check": result, **({"__redis_observed": records.dump(each)} if each else {})}
+        for host, each in zip(hosts, observed)
     }
     inventory = redis_specs.build_inventory(hosts, sentinels, registers=registers, **shared)
     found = Check(inventory, Request(machines=True, **request or {})).find_problems()
     return [each for each in found if each.code == "REDIS_TLS_REPLICATION_BUG" and each.is_critical]
 
 
+PRIMARY, REPLICA = (member("required", mode="cluster", role=role) for role in ("primary", "replica"))
 REFUSED = {
+    "first replicas of a TLS cluster": ([PRIMARY] * 3 + [new()] * 3, {"redis_mode": "cluster"}),
     "new deployment": ([new()] * 3, {}),
     "new deployment without package lists": ([new(offered="")] * 3, {}),
     "pinned series": ([new(offered="")] * 3, {"redis_version": "8.1"}),
@@ -49,6 +52,9 @@ REFUSED = {
     "one affected member": ([member("off", "9.0.0-1", "9.0.0")] * 2 + [member("off")], {}),
 }
 ACCEPTED = {
+    "replaced cluster replica": ([PRIMARY] * 3 + [REPLICA] * 2 + [new()], {"redis_mode": "cluster"}),
+    "cluster replicas not inspected": ([PRIMARY] * 3 + [None] * 3, {"redis_mode": "cluster"}),
+    "stopped cluster": ([member("required", running=None, mode="cluster")] * 6, {"redis_mode": "cluster"}),
     "fixed release": ([new("8.1.4-1")] * 3, {}),
     "earlier series": ([new("8.0.1+dfsg1-1~bpo12+1", "bookworm")] * 3, {}),
     "another system without package lists": ([new("", "noble")] * 3, {}),
