@@ -40,7 +40,7 @@ CONFIG = (
     *health.WRITE_SETTINGS,
     *("bind", "port", "protected-mode", "maxmemory", "maxmemory-policy", "maxclients", "appendonly", "dir"),
     *("min-replicas-max-lag", "slowlog-log-slower-than", "latency-monitor-threshold", "tcp-backlog"),
-    *("cluster-node-timeout", "cluster-require-full-coverage", "tls-cluster"),
+    *("cluster-node-timeout", "cluster-require-full-coverage", "tls-cluster", "tls-replication"),
 )
 # The INFO fields that are omitted because they are numerous.
 _UNUSED_INFO = re.compile(r"cmdstat_(?!del$|unlink$)|latency_percentiles_|errorstat_")

@@ -24,6 +24,8 @@ def test_doctor_finds_no_critical_problem(playbook, inventory, tmp_path):
     report = run_doctor(playbook, inventory, tmp_path / "doctor.json")
     assert report.critical == set(), report.output
     assert not [name for name, _host in report.of("warning") if name.endswith("_RESTART_PENDING")]
+    # Debian 13 has Valkey 8.1.1.
+    assert "REDIS_TLS_REPLICATION_BUG" in {name for name, _host in report.of("warning")}
 
 
 def test_rolling_restart_keeps_the_data(cache, playbook):

@@ -302,6 +302,7 @@ __doctor_findings:
     means: a replica began three full syncs within an hour
     caused_by: [disk, not_saving]
     caused_by_peer: [REDIS_DISK_ERROR]
+  REDIS_TLS_REPLICATION_BUG: {severity: warning, topic: Replication, means: this Valkey release can stop replicating over TLS}
   REDIS_SITE_RETIRED: {severity: warning, topic: Replication, means: the deployment rejects writes because another site was promoted}
   REDIS_SITE_PARTLY_RETIRED: {severity: warning, topic: Replication, means: only some members block writes after another site was promoted}
   REDIS_SOURCE_IGNORED: {severity: note, topic: Replication, means: a promoted deployment ignores its external primary}

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 
 from ....module_utils.host.formatting import format_duration, format_size
-from ....module_utils.redis import acl, health, replica_sync, topology, topology_queries, write_block
+from ....module_utils.redis import acl, health, replica_sync, tls, topology, topology_queries, write_block
 from ....module_utils.redis.info import Info
 from ....module_utils.redis.topology import NodeState, View
 from ...redis.deployments import Deployment
@@ -19,6 +19,7 @@ def collect_findings(case: Diagnosis) -> Iterator[DoctorFinding]:
     for deployment in case.deployments.values():
         infos, hosts = collect_info_by_host(case, deployment), deployment.hosts
         yield from _check_site(case, deployment, infos)
+        yield from _check_tls_releases(case, deployment, infos)
         for host in infos:
             yield from _check_source(case, host)
         for host, info in infos.items() if deployment.traits.linked else ():
@@ -122,6 +123,20 @@ def _check_site(case: Diagnosis, deployment: Deployment, infos: Mapping[str, Inf
         if deployment.traits.replicated and 0 < len(retired) < len(states):
             text = "Another site was promoted, but only some members block writes. A failover can start or stop writes."
             yield case.make_finding("REDIS_SITE_PARTLY_RETIRED", host, text, {"blocked": join_names(retired)}, fix)
+
+
+def _check_tls_releases(case: Diagnosis, deployment: Deployment, infos: Mapping[str, Info]) -> Iterator[DoctorFinding]:
+    affected = {
+        host: info.version
+        for host, info in infos.items()
+        if case.get_setting(host, "tls-replication") == "yes" and tls.can_stall_replication(info.version)
+    }
+    if affected and any(info.replicas or not info.is_primary for info in infos.values()):
+        text = (
+            f"A bug can stop the replication of {deployment.name} over TLS, and a failover would then lose writes. "
+            "Upgrade to Valkey 8.1.4 or later; see docs/redis/valkey.md."
+        )
+        yield case.make_finding("REDIS_TLS_REPLICATION_BUG", min(affected), text, affected, "")
 
 
 def _check_source(case: Diagnosis, host: str) -> Iterator[DoctorFinding]:

@@ -383,6 +383,36 @@ replication-unknown-replica:
           later:
             slave1: ip=192.0.2.13,port=6379,state=wait_bgsave,offset=0,lag=0
 
+redis-tls-replication-bug:
+  fires:
+    have:
+      redis1: &stalling
+        redis:
+          info: {valkey_version: 8.1.1}
+          later: {valkey_version: 8.1.1}
+          version: 8.1.1
+          installed: 8.1.1
+          config: {tls-replication: "yes"}
+      redis2: *stalling
+      redis3: *stalling
+    findings:
+      - redis1 REDIS_TLS_REPLICATION_BUG
+    finding:
+      message: [cache, 8.1.4, docs/redis/valkey.md]
+      evidence: [[redis1, 8.1.1], [redis2, 8.1.1], [redis3, 8.1.1]]
+      fix: ""
+  quiet:
+    have:
+      redis1: &plaintext
+        redis:
+          info: {valkey_version: 8.1.1}
+          later: {valkey_version: 8.1.1}
+          version: 8.1.1
+          installed: 8.1.1
+          config: {tls-replication: "no"}
+      redis2: *plaintext
+      redis3: *plaintext
+
 redis-source-followed:
   fires:
     have:
