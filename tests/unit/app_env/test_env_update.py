@@ -376,6 +376,7 @@ def test_reports_a_proxy_that_the_inventory_does_not_declare(tmp_path):
 def test_new_order_of_keys_or_servers_needs_no_restart(tmp_path: Path, before: str, after: str, restarts: bool) -> None:
     login = {"keys": ["URL"], "owner_roles": ["a"], "data_roles": ["b"], "is_default": False, "is_missing": False}
     options = {"path": str(tmp_path / ".env"), "files": [], "database_login": {**login, "migration_files": []}}
+    write(tmp_path / ".env", "")  # a new file would belong to root
     run_module("env_file", {**options, "assignments": before})
     result = run_module("env_file", {**options, "assignments": after})
     assert (result["changed"], result["needs_restart"]) == (True, restarts)
@@ -383,8 +384,9 @@ def test_new_order_of_keys_or_servers_needs_no_restart(tmp_path: Path, before: s
 
 @pytest.mark.parametrize(("after", "restarts"), [({"a": 1, "b": 2}, False), ({"a": 2, "b": 1}, True)])
 def test_new_order_in_the_cache_policy_needs_no_restart(tmp_path: Path, after: dict[str, int], restarts: bool) -> None:
+    write(env := tmp_path / ".env", "")
     for families in ({"b": 2, "a": 1}, after):
-        policy = {"path": str(tmp_path / "cache-policy.json"), "owner": "", "group": "", "mode": "0640"}
+        policy = {"path": f"{tmp_path}/cache-policy.json", "owner": env.owner(), "group": env.group(), "mode": "0640"}
         policy["content"] = json.dumps({"_": MARKER, "families": families})
-        result = run_module("env_file", {"path": str(tmp_path / ".env"), "assignments": OURS, "files": [policy]})
+        result = run_module("env_file", {"path": str(env), "assignments": OURS, "files": [policy]})
     assert (result["changed"], result["needs_restart"]) == (True, restarts)
