@@ -10,8 +10,8 @@ from client_events import TIMEOUT_SECONDS
 from client_programs import build_command
 from waiting import wait_for
 
-# Each transfer has 30 MB, which is more than the socket buffers between the client and the server hold.
-ROWS, ROW = 30_000, "x" * 1000
+# Each transfer has 100 MB, which is more than the socket buffers on both sides of the proxy hold (tcp_rmem: 32 MB).
+ROWS, ROW = 100_000, "x" * 1000
 # Longer than every timeout that detects a dead peer.
 PAUSE_SECONDS = 45
 
