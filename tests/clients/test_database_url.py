@@ -48,7 +48,7 @@ def test_paused_dump_and_copy_that_waits_for_a_lock_are_not_disconnected(lab):
 
         def list_waits():
             query = "SELECT wait_event FROM pg_stat_activity WHERE query LIKE 'COPY %' AND state = 'active'"
-            return sorted(event or "" for (event,) in connection.execute(query))
+            return sorted(row["wait_event"] or "" for row in primary.rows(query))  # the owner cannot see these sessions
 
         # A table lock would stop COPY before the client sends data. An uncommitted duplicate stops it in mid-stream.
         with blocker.transaction(force_rollback=True):
