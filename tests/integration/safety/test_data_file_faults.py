@@ -235,7 +235,8 @@ def test_cluster_node_without_a_replica_rejoins_with_its_best_copy(network, faul
     deployment, server, written = create(network, 3, "cluster", redis_cluster_replicas=0)
     server.service.stop()
     recover(deployment, server, "doctor", faults, *select_best_copy(faults, written, ALL))
-    recovered = workload.read(server)
+    # A restarted primary replies CLUSTERDOWN for two seconds.
+    [recovered] = wait_for(lambda: [workload.read(server)], 60)
     if codes := run(deployment):
         assert codes == {"CLUSTER_SHARD_LOST"}
         deployment.variables["cistern_confirm"] = deployment.name
