@@ -47,7 +47,7 @@ releases:
           now refuses to install it on a new host.
         - >-
           With Valkey 8.1.0 to 8.1.3, as on Debian 13, and `redis_tls: required`, upgrade Valkey: a bug can stop replication, and a failover then loses
-          writes. Runs only warn if replication already uses TLS, but refuse to introduce it (`docs/redis/valkey.md`).
+          writes. Runs and the doctor only warn if replication already uses TLS, but refuse to introduce it (`docs/redis/valkey.md`).
         - To keep one of the [previous defaults](#changed-defaults), set it in the inventory.
         - In a checkout, install `python3.15`, or set `PYTHON` to its path, for the `make` targets. The installed collection and the hosts do not need it.
       after_upgrade:
