@@ -192,7 +192,7 @@ class Operation:
             me = hosts[options.deployment.me or ""]
             backup = listing.select_backup_of_any_member(options.listings, selector, hosts.values(), me)
             if backup.stored_on != me:
-                name = urllib.parse.quote(f"{backup.id}-{backup.moment or 0}", safe="")
+                name = urllib.parse.quote(f"{backup.original_id}-{backup.moment or 0}", safe="")
                 path = f"{options.state}.{name}.rdb"
         return RestoreSpec(
             options.deployment,
@@ -214,7 +214,7 @@ class Operation:
             performed=True,
             snapshot=backup,
             seconds=round(time.monotonic() - self.started, 1),
-            transfer=Transfer(backup.stored_on, backup.id, backup.moment or 0, path) if path else None,
+            transfer=Transfer(backup.stored_on, backup.original_id, backup.moment or 0, path) if path else None,
             rollback_backup=rollback_backup,
         )
 

@@ -152,6 +152,8 @@ class Restic:
                 return activity.call(f"restic {words[0]}", lambda: self._run_restic(words, seconds, cwd))
             except Locked as error:
                 locked = error
+        # The job's remaining calls would meet the same lock.
+        self.timeout = 0
         raise locked
 
     def _run_restic(self, words: Sequence[str], seconds: float | None, cwd: str | None) -> str:

@@ -28,8 +28,9 @@ class Backup:
     The statistics come from snapshot tags, and are None if a tag is missing.
     """
 
+    # restic's present ID, which every new tag changes. Only restic needs it.
     id: str
-    # The ID before restic changed it for a new tag.
+    # The ID that the backup was created with. Messages, requests and journals use it.
     original_id: str
     at: float
     # When it was last verified, or 0.

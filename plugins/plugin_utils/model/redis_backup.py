@@ -481,7 +481,6 @@ class Backup(RedisInstance):
             if (result := self.results.get(Register.REDIS_RESTORED, RestoreResult, host))
         }
         intact = (each for each in listing.merge_backup_listings(listings) if not each.shrunk)
-        # A verification changes the ID, but the original ID remains valid.
         return next((backups.Baseline(id=each.original_id, keys=each.keys or 0) for each in intact), None)
 
     def format_backup_list(self) -> list[str]:
@@ -540,4 +539,4 @@ def _format_backup(backup: backups.Backup) -> str:
         f"shards copied up to {backup.spread / 60:.0f} minutes apart" if backup.spread > NOTABLE_SPREAD_SECONDS else "",
         f"incomplete: missing {slots.format_ranges(backup.missing_slots)}" if backup.missing_slots else "",
     ]
-    return f"{backup.id}  {format_timestamp(backup.at)}  {', '.join(filter(None, details))}"
+    return f"{backup.original_id}  {format_timestamp(backup.at)}  {', '.join(filter(None, details))}"

@@ -1,6 +1,7 @@
 """Creating and verifying backups of a Sentinel deployment."""
 
 import contextlib
+import re
 import subprocess
 import uuid
 from concurrent.futures import ThreadPoolExecutor
@@ -108,6 +109,16 @@ def test_backup_acl_user_cannot_run_write_or_admin_commands(jobs, primary, repli
         for command in forbidden:
             with pytest.raises(redis.exceptions.NoPermissionError):
                 client.execute_command(*command.split())
+
+
+def test_backup_keeps_its_id_in_every_message_after_verifications(jobs, primary, replicas):
+    job = jobs[replicas[0].name]
+    write_keys(primary, 100)
+    name = job.run("take")["snapshot"]["id"]
+    for _ in range(2):
+        assert job.run("verify")["text"] == Message("BACKUP_VERIFY", name)
+    steps = jobs[primary.name].restore(name, check=True)["steps"]
+    assert {*re.findall(r"backup ([0-9a-f]{8})\b", " ".join(steps))} == {name}
 
 
 def test_backup_verification_detects_a_flipped_bit(jobs, primary, replicas):

@@ -44,6 +44,21 @@ def test_backup_list_includes_a_snapshot_without_tags(tags):
     assert (found.id, found.verified, found.keys, found.host) == ("00000001", 0, None, "")
 
 
+def test_remedy_for_a_size_drop_names_ids_that_survive_a_verification():
+    found = listing.list_backups(
+        Snapshot(f"tagged0{hour}", f"2026-11-28T0{hour}:00:00Z", [f"keys={keys}"], f"created{hour}")
+        for hour, keys in ((1, 500), (2, 0))
+    )
+    assert retention.warn_about_size_drop("cache", found[0]) == Message("BACKUP_SHRUNK", "created2", "created1")
+    assert "redis,keys=500" in retention.build_restic_keep_options(found)
+
+
+def test_id_selects_a_backup_whose_snapshot_exists_before_and_after_a_new_tag():
+    first = snapshot(1, "2026-11-28T12:00:00Z")
+    found = listing.list_backups([first, Snapshot("00000002", first.time, ["verified"], first.short_id)])
+    assert listing.select_backup(found, first.short_id).original_id == first.short_id
+
+
 def test_backups_are_sorted_newest_first_across_time_zones():
     # 23:30, 00:30 and 00:10 in UTC. As strings, they sort differently.
     times = ["2026-10-24T23:30:00Z", "2026-10-25T01:30:00+01:00", "2026-10-25T02:10:00+02:00"]
@@ -93,10 +108,10 @@ def test_selects_backup_by_id_or_time(wanted, name):
 @pytest.mark.parametrize(
     ("wanted", "why"),
     [
-        ("aaaa", Message("BACKUP_NOT_FOUND", "aaaa", "aaaa0003", "2026-11-28 11:00:00 UTC")),
-        ("", Message("BACKUP_NOT_FOUND", "aaaa0003")),
+        ("aaaa", Message("BACKUP_NOT_FOUND", "aaaa", "3000aaaa", "2026-11-28 11:00:00 UTC")),
+        ("", Message("BACKUP_NOT_FOUND", "3000aaaa")),
         ("yesterday", Message("BACKUP_NOT_FOUND", "yesterday")),
-        ("2026-11-28", Message("BACKUP_NOT_FOUND", ["2026-11-28", "aaaa0003"])),
+        ("2026-11-28", Message("BACKUP_NOT_FOUND", ["2026-11-28", "3000aaaa"])),
         ("2026-11-28 08:59:59", Message("RESTORE_TIME_TOO_EARLY", "2026-11-28 08:59:59", "2026-11-28 09:00:00 UTC")),
         ("2026-11-31 08:00", Message("RESTORE_TIME_INVALID", "2026-11-31 08:00")),
         ("2026-11-28 25:00", Message("RESTORE_TIME_INVALID", "2026-11-28 25:00")),

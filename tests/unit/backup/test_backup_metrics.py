@@ -15,6 +15,7 @@ from ansible_collections.cistern.core.plugins.module_utils.backup.redis import m
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.job import Run, State, Verification
 from ansible_collections.cistern.core.plugins.module_utils.backup.redis.manifest import Latency
 from ansible_collections.cistern.core.plugins.module_utils.backup.restic import Snapshot
+from ansible_collections.cistern.core.plugins.module_utils.host.findings import Finding
 from ansible_collections.cistern.core.plugins.module_utils.redis.job_instance import Selection
 from fake_redis_job import MANIFEST, build_backup
 from messages import Message
@@ -151,7 +152,9 @@ def test_backup_saves_job_state_if_metrics_are_disabled(tmp_path):
     assert job.load_state() == State(run=RUN) and list(tmp_path.glob("*.prom")) == []
 
 
-def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(tmp_path, monkeypatch):
+@pytest.fixture
+def fake_copy(monkeypatch):
+    """Let take.main() store a backup without a server or restic."""
     answers = {"persistence": {}, "memory": {"used_memory": 9}, "keyspace": {"db0": {"keys": 1}}}
     monkeypatch.setattr(take, "_select_backup_source", lambda _job: Selection(True, "replica", "redis2 is a replica"))
     monkeypatch.setattr(Job, "connect", lambda *_: types.SimpleNamespace(info=answers.get))
@@ -162,6 +165,22 @@ def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(tmp_p
         take, "build_manifest", lambda _job, _client, copy: replace(MANIFEST, keys=1, bytes=9, latency=copy.latency)
     )
     monkeypatch.setattr(take, "upload_snapshot", lambda *_: "4e00c3e738f4")
+
+
+@pytest.mark.parametrize(("kind", "is_reachable"), [(Locked, True), (NotReachable, False)])
+def test_failed_retention_names_the_backup_that_was_stored(kind, is_reachable, fake_copy, tmp_path):
+    def refuse(*_words):
+        raise kind(Finding("BACKUP_RESTIC_FAILED", "the cause", "The remedy"))
+
+    job = Job(tmp_path, [TAKEN])
+    job.restic.call = refuse
+    with pytest.raises(kind) as raised:
+        take.main(job)
+    assert raised.value == Message("BACKUP_RESTIC_FAILED", "4e00c3e7", "the cause", "The remedy")
+    assert (job.load_state().run.ok, job.load_state().run.reachable) == (False, is_reachable)
+
+
+def test_backup_metrics_report_the_highest_redis_latency_during_the_backup(fake_copy, tmp_path, monkeypatch):
     monkeypatch.setattr(take, "_apply_retention", lambda _job: None)
     job = Job(tmp_path)
     assert take.main(job).message == Message("BACKUP_CREATE", 1, "redis2", "replica", 9) and job.cleaned == 1

@@ -304,6 +304,16 @@ def test_unlock_succeeds_if_another_job_removes_the_stale_lock_first(monkeypatch
     assert len(called.commands) == 2
 
 
+def test_job_waits_out_a_lock_only_once(monkeypatch, tmp_path):
+    client, called = fake_restic(monkeypatch, tmp_path, (1, "", LOCKED))
+    monkeypatch.setattr(restic.wait, "poll", lambda timeout, interval: range(0, timeout + 1, interval))
+    client.timeout = 3 * restic.LOCK_RETRY_SECONDS
+    for command in ("forget", "snapshots"):
+        with pytest.raises(Locked):
+            client.call(command)
+    assert [each[-1] for each in called.commands] == ["forget"] * 4 + ["snapshots"]
+
+
 def test_unlock_does_not_wait_twice_for_an_unreachable_repository(monkeypatch, tmp_path):
     client, called = fake_restic(monkeypatch, tmp_path, (1, "", UNREACHABLE[0]))
     with pytest.raises(NotReachable):

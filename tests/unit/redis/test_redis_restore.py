@@ -63,7 +63,7 @@ def usual():
             "sentinels": [{**node, "port": 26379} for node in nodes],
         },
         "backup": {
-            "id": "3810fb4c",
+            "id": "5e21aa07",
             "original_id": "3810fb4c",
             "at": 1795867200,
             "keys": 7,
@@ -725,7 +725,7 @@ def test_incomplete_restore_suggests_no_rollback_if_there_is_no_safety_backup(ru
 
 
 def test_journal_follows_a_resumed_restore_that_selects_another_backup(run_restore):
-    change = {"have": INTERRUPTED, "want": {"backup": {"id": "4e00c3e7"}}}
+    change = {"have": INTERRUPTED, "want": {"backup": {"original_id": "4e00c3e7"}}}
     world, _found = run_restore({("redis1", "REPLICAOF NO"): LOST}, change)
     assert world.journal() == Journal(snapshot="4e00c3e7", rollback_backup="4e00c3e7")
 

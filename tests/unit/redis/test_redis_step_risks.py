@@ -182,7 +182,8 @@ def find_restore_risks(backup, journal=None, **values):
     ("journal", "expected"), [(None, [("RESTORE_MODULE_STATE_LOST", "cache")]), (Journal("3810fb4c"), [])]
 )
 def test_restore_that_loses_module_state_needs_confirmation_unless_it_is_resumed(journal, expected):
-    assert summarize(find_restore_risks(Backup("3810fb4c", "", 0), journal, module_state=["search"])) == expected
+    verified = Backup("5e21aa07", "3810fb4c", 0)
+    assert summarize(find_restore_risks(verified, journal, module_state=["search"])) == expected
 
 
 @pytest.mark.parametrize(("memory", "limit", "expected"), [(102, 100, False), (103, 100, True), (2, 1, True)])

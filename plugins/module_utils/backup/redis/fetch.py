@@ -51,7 +51,8 @@ def main(job: Job) -> FetchResult:
     timestamp = format_timestamp(request.moment or found.at)
     return FetchResult(
         Finding.step(
-            "RESTORE_FETCH", f"downloaded and verified backup {found.id} from {timestamp}: {manifest.keys} keys"
+            "RESTORE_FETCH",
+            f"downloaded and verified backup {found.original_id} from {timestamp}: {manifest.keys} keys",
         ),
         snapshot=found,
         databases=file.databases,

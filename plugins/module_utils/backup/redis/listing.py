@@ -56,7 +56,8 @@ def select_backup(found: Sequence[Backup], wanted: str, owner: str = "this deplo
     """
     until = None if wanted == "latest" else parse_timestamp(wanted)
     named = [each for each in found if wanted and (each.id.startswith(wanted) or each.original_id.startswith(wanted))]
-    if len(named) == 1 and until is None:
+    # An interrupted `restic tag` leaves two snapshots of one backup.
+    if len({each.original_id for each in named}) == 1 and until is None:
         return named[0]
     regular = filter_usable_backups(found)
     if not regular:
@@ -64,7 +65,7 @@ def select_backup(found: Sequence[Backup], wanted: str, owner: str = "this deplo
     if wanted == "latest":
         return regular[0]
     if until is None:
-        newest = f"{regular[0].id} from {format_timestamp(regular[0].at)}"
+        newest = f"{regular[0].original_id} from {format_timestamp(regular[0].at)}"
         raise BackupFailed(
             Finding(
                 "BACKUP_NOT_FOUND",
@@ -111,7 +112,8 @@ def select_backup_of_any_member(
 
 def _find_baseline(earlier: Iterable[Backup]) -> Baseline | None:
     """Return the newest backup that is not much smaller than an earlier one, which would be a sign of data loss."""
-    return next((Baseline(each.id, each.keys) for each in earlier if not each.shrunk and each.keys is not None), None)
+    intact = (Baseline(each.original_id, each.keys) for each in earlier if not each.shrunk and each.keys is not None)
+    return next(intact, None)
 
 
 def find_key_count_drop(backup: Backup, keys: int) -> SizeDrop | None:
@@ -141,15 +143,17 @@ def merge_backup_listings(listings: Mapping[str, list[Backup]], preferred: str |
 def _sort_backups_and_flag_shrunken_ones(backups: Iterable[Backup]) -> list[Backup]:
     found = sorted(backups, key=lambda each: (each.at, each.taken or 0), reverse=True)
     shrunk = find_backups_with_size_drop(found)[0]
-    return [replace(each, shrunk=shrunk.get(each.id)) for each in found]
+    return [replace(each, shrunk=shrunk.get(each.original_id)) for each in found]
 
 
 def find_backups_with_size_drop(found: Iterable[Backup]) -> tuple[dict[str, SizeDrop], set[str]]:
     """Detect Redis backups that are much smaller than an earlier one, which suggests data loss.
 
-    Return ({backup ID: its drop}, IDs of the backups to keep for recovery).
+    Return ({original ID: its drop}, original IDs of the backups to keep for recovery).
     """
-    return shrink.find_backups_after_size_drop(filter_usable_backups(found), _compare_sizes, lambda each: each.id)
+    return shrink.find_backups_after_size_drop(
+        filter_usable_backups(found), _compare_sizes, lambda each: each.original_id
+    )
 
 
 def _compare_sizes(older: Backup, newer: Backup) -> SizeDrop | None:

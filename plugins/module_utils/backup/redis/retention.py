@@ -17,7 +17,7 @@ def build_restic_keep_options(found: Sequence[Backup]) -> list[str]:
     """
     protected = find_backups_with_size_drop(found)[1]
     accepted = [each for each in filter_usable_backups(found) if each.accepted][:1]
-    required = [each for each in found if each.id in protected] + accepted
+    required = [each for each in found if each.original_id in protected] + accepted
     return [word for each in required for word in ("--keep-tag", _build_restic_keep_tag(each))]
 
 
@@ -38,7 +38,7 @@ def warn_about_size_drop(deployment: str, backup: Backup | None) -> Finding | No
         return None
     return Finding(
         "BACKUP_SHRUNK",
-        f"Backup {backup.id} has {backup.shrunk}. Data may have been lost, so the earlier backup "
+        f"Backup {backup.original_id} has {backup.shrunk}. Data may have been lost, so the earlier backup "
         f"{backup.shrunk.earlier} is kept beyond the retention period",
         "If the data was deleted on purpose, let that backup expire: run cistern.core.redis_backup "
         f"-e cistern_target={deployment} -e cistern_confirm={deployment}",

@@ -140,12 +140,17 @@ def _take_backup(job: Job, begun: float, moment: int | None, is_accepted: bool) 
         f"backed up {manifest.keys} keys of {job.config.host} ({manifest.role}), {format_size(manifest.bytes)}, in "
         f"{time.time() - begun:.1f} s as {snapshot[:8]}"
     )
-    if moment is None:
-        _apply_retention(job)
-    # The other shards may not join a repeated run, so it must not wait for them.
-    elif is_scheduled and unused == moment and _has_slot_zero(manifest):
-        warning = _apply_cluster_retention(job, moment)
-        text += f"; {warning}" if warning else ""
+    try:
+        if moment is None:
+            _apply_retention(job)
+        # The other shards may not join a repeated run, so it must not wait for them.
+        elif is_scheduled and unused == moment and _has_slot_zero(manifest):
+            warning = _apply_cluster_retention(job, moment)
+            text += f"; {warning}" if warning else ""
+    except BackupFailed as error:
+        cause = Finding.from_error("BACKUP_FAILED", error)
+        problem = f"{text}, but cannot delete the expired backups: {cause.problem}"
+        raise type(error)(replace(cause, problem=problem)) from error
     return Finding.step("BACKUP_CREATE", text), manifest.latency.worst if manifest.latency else None
 
 

@@ -68,11 +68,12 @@ def _verify_newest_backup(job: Job) -> Finding:
     manifest, shortage = _verify_snapshot(job, newest)
     _check_repository(job)
     _tag_snapshot_as_verified(job, found, newest.id)
+    subject = f"backup {newest.original_id}"
     if shortage:
-        return _describe_file_check(f"backup {newest.id}", manifest.keys, shortage)
+        return _describe_file_check(subject, manifest.keys, shortage)
     return Finding.step(
         "BACKUP_VERIFY",
-        f"backup {newest.id} passed a test restore: {manifest.keys} keys, {len(manifest.sample)} values compared",
+        f"{subject} passed a test restore: {manifest.keys} keys, {len(manifest.sample)} values compared",
     )
 
 
@@ -125,7 +126,7 @@ def require_match_with_manifest(job: Job, snapshot: Backup, directory: str, mani
     with TemporaryServer(directory, manifest.memory, job.config.modules) as shadow:
         problems = list(find_differences_from_manifest(shadow, manifest))
     if problems:
-        raise Damaged(Finding.from_error("BACKUP_FAILED", Damaged(*problems)).about(f"backup {snapshot.id}"))
+        raise Damaged(Finding.from_error("BACKUP_FAILED", Damaged(*problems)).about(f"backup {snapshot.original_id}"))
 
 
 def _check_repository(job: Job) -> None:
@@ -159,7 +160,7 @@ def check_files(snapshot: Backup, directory: str) -> tuple[Manifest, rdb.RdbFile
             raise Damaged(
                 Finding(
                     "BACKUP_MANIFEST_MISMATCH",
-                    f"backup {snapshot.id} is damaged: the restored RDB file has "
+                    f"backup {snapshot.original_id} is damaged: the restored RDB file has "
                     f"{actual} for the field `{name}`, but the backup's manifest records {recorded}",
                     "See docs/alerts/RedisBackupVerificationFailed.md",
                 )

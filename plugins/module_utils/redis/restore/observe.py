@@ -112,8 +112,8 @@ def require_transferred_backup(spec: RestoreSpec) -> None:
         raise Refused(
             Finding(
                 "RESTORE_NOT_TRANSFERRED",
-                f"backup {spec.backup.id} was not copied from {spec.backup.stored_on} to this host, possibly because "
-                "this host became the primary during the run; run cistern.core.redis_restore again",
+                f"backup {spec.backup.original_id} was not copied from {spec.backup.stored_on} to this host, "
+                "possibly because this host became the primary during the run; run cistern.core.redis_restore again",
             )
         )
 

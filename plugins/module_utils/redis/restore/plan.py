@@ -109,7 +109,7 @@ def list_skipped_members(deployment: Deployment, state: RestoreState) -> list[Fi
 
 def _require_usable_target(spec: RestoreSpec, state: RestoreState) -> None:
     if spec.backup.parts:
-        problem = f"backup {spec.backup.id} is a cluster backup, but {spec.deployment.name} is not a cluster"
+        problem = f"backup {spec.backup.original_id} is a cluster backup, but {spec.deployment.name} is not a cluster"
         raise Refused(Finding("RESTORE_REQUIRES_CLUSTER", problem, "Set cistern_target to a Redis Cluster deployment"))
     if not state.settings:
         problem = f"the instance on this host is unreachable ({state.view.nodes[spec.me].error}); start it first"

@@ -17,7 +17,7 @@ UNBLOCKED = "Writes are allowed again after success and after a rollback; a reru
 
 def is_resumed(spec: RestoreSpec, journal: Journal | None) -> bool:
     """Whether an interrupted restore of the same backup has already passed the guard."""
-    return journal is not None and journal.snapshot == spec.backup.id
+    return journal is not None and journal.snapshot in (spec.backup.original_id, spec.backup.id)
 
 
 def find_risk_of_restoring_much_smaller_backup(spec: RestoreSpec, journal: Journal | None) -> Iterator[Risk]:
@@ -28,8 +28,8 @@ def find_risk_of_restoring_much_smaller_backup(spec: RestoreSpec, journal: Journ
         option = format_extra_variable("redis_restore_to", drop.earlier)
         yield Risk(
             "RESTORE_BACKUP_SHRUNK",
-            f"Backup {spec.backup.id} has {drop.after} {drop.measure}{when}, down from {drop.before} in an earlier "
-            "backup, so it may have been taken after a data loss.",
+            f"Backup {spec.backup.original_id} has {drop.after} {drop.measure}{when}, down from {drop.before} in an "
+            "earlier backup, so it may have been taken after a data loss.",
             f"Restore the last backup before the drop with {option} instead.",
             spec.deployment.name,
         )

@@ -92,7 +92,7 @@ class BaseRun(abc.ABC, Generic[State, Self]):
 
     def _explain_incomplete_restore(self, state: str, can_keep_data: bool = True) -> Finding:
         backup = self.spec.backup
-        resume = self._format_command(str(backup.moment or backup.id))
+        resume = self._format_command(str(backup.moment or backup.original_id))
         if self.spec.is_filtered or self.spec.source:
             resume += " with the other redis_restore_* variables of this run"
         remedies = [f"To resume the restore, run {resume}"]
@@ -139,7 +139,7 @@ class BaseRun(abc.ABC, Generic[State, Self]):
     def record_rollback_backup(self, saved: str) -> None:
         """Record that the previous data is in the backup `saved`, or that there was none. An earlier backup stays."""
         rollback_backup = self.journal.rollback_backup or saved
-        self.save_journal(replace(self.journal, snapshot=self.spec.backup.id, rollback_backup=rollback_backup))
+        self.save_journal(replace(self.journal, snapshot=self.spec.backup.original_id, rollback_backup=rollback_backup))
 
 
 def describe_undo(saved: str) -> str:

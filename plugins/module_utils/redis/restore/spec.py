@@ -66,7 +66,7 @@ class RestoreSpec:
 
     def build_fetch_request(self, part: str | None = None) -> FetchRequest:
         return FetchRequest(
-            backup=self.backup.id,
+            backup=self.backup.original_id,
             source=self.source,
             series=self.source_deployment,
             moment=self.backup.moment,

@@ -31,7 +31,7 @@ RestoreStep = Step[RestoreSpec, RestoreState, Run]
 
 def _describe_backup(backup: Backup) -> str:
     moment = time.strftime(" as of %Y-%m-%d %H:%M:%S UTC", time.gmtime(backup.moment)) if backup.moment else ""
-    return f"backup {backup.id} ({'?' if backup.keys is None else backup.keys} keys){moment}"
+    return f"backup {backup.original_id} ({'?' if backup.keys is None else backup.keys} keys){moment}"
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ class FetchBackup(RestoreStep):
             fs.unlink(path)
             run.jobs.write_file(f"restore/{MANIFEST}", file.readline(MAX_MANIFEST_BYTES))
             run.jobs.copy_into_state_directory(file, f"restore/{DUMP}")
-        return FetchRequest(backup=self.backup.id, present=self.backup, may_defer=True)
+        return FetchRequest(backup=self.backup.original_id, present=self.backup, may_defer=True)
 
 
 def _require_fit(run: Run, found: FetchResult) -> None:

@@ -24,7 +24,7 @@
 - name: Report the restore duration
   ansible.builtin.debug:
     msg: >-
-      Backup {{ __redis_restored.snapshot.id }} of {{ redis_restore_test_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
+      Backup {{ __redis_restored.snapshot.original_id }} of {{ redis_restore_test_source }} ({{ __redis_restored.snapshot['keys'] }} keys,
       {{ __redis_restored.snapshot.bytes | human_readable }}) was restored into {{ cistern_target }} in {{ __redis_restored.seconds }} s
   when: __redis_restored.seconds | default(none) is not none and not ansible_check_mode
   tags: [redis, redis_restore_test]

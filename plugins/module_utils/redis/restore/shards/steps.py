@@ -39,7 +39,7 @@ class FetchBackup(ClusterRestoreStep):
 
     def describe(self) -> str:
         keys = "?" if self.backup.keys is None else self.backup.keys
-        return f"fetch backup {self.backup.id} ({keys} keys) to {self.host} and verify it"
+        return f"fetch backup {self.backup.original_id} ({keys} keys) to {self.host} and verify it"
 
     def apply(self, run: ClusterRun) -> None:
         require_loaded_modules(run.spec.modules, run.nodes.hosts, run.nodes.client)
@@ -161,8 +161,8 @@ class FlushCluster(ClusterRestoreStep):
         if spec.module_state and not risks.is_resumed(spec, state.journal):
             yield Risk(
                 "RESTORE_MODULE_STATE_LOST",
-                f"Backup {spec.backup.id} contains state that Redis modules keep outside the keys, such as Search "
-                f"indexes ({', '.join(spec.module_state)}). A restore into a cluster copies only the keys.",
+                f"Backup {spec.backup.original_id} contains state that Redis modules keep outside the keys, such as "
+                f"Search indexes ({', '.join(spec.module_state)}). A restore into a cluster copies only the keys.",
                 "Be prepared to create that state again afterwards, for example with FT.CREATE.",
                 spec.deployment.name,
             )

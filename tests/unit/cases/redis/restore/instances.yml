@@ -151,7 +151,7 @@ restores_to_point_in_time:
 
 restores_without_excluded_key_families:
   # A snapshot taken by another tool has no tags, so its key count is unknown.
-  want: {exclude_patterns: ['online_users'], backup: {id: 4e00c3e7, keys: null}}
+  want: {exclude_patterns: ['online_users'], backup: {original_id: 4e00c3e7, keys: null}}
   steps:
     - [RESTORE_FETCH, 4e00c3e7, '?', redis1]
     - [RESTORE_SUSPEND_FAILOVER, redis1]

@@ -15,7 +15,7 @@ restore_runs_only_on_first_cluster_host:
   idle: [RESTORE_ON_OTHER_HOST, feed1]
 
 restores_filtered_standalone_backup_into_cluster:
-  want: {backup: {id: 3810fb4c, keys: 7, parts: gone, missing_slots: gone}, exclude_patterns: [session:.*]}
+  want: {backup: {original_id: 3810fb4c, keys: 7, parts: gone, missing_slots: gone}, exclude_patterns: [session:.*]}
   steps:
     - [RESTORE_FETCH, 3810fb4c, 7, feed1]
     - [RESTORE_BLOCK_WRITES, 4, feed]
