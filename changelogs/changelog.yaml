@@ -30,6 +30,9 @@ releases:
         `REDIS_DATA_INCOMPLETE`, the server dropped writes at its last start. Do not run `BGREWRITEAOF`, `BGSAVE` or a switchover then, and follow
         `docs/recovery/redis-incomplete.md`, which replays the writes if the AOF still contains them. After a rewrite of the AOF, only a backup from
         before that start has them. Cistern cannot detect a loss at an earlier start, so also search the older logs, and check your data.
+
+        **On Redis 6.0, a switchover or rolling restart with 1.0.0 may also have lost writes:** those that Lua scripts made on the old primary in its
+        last moments. Cistern cannot detect or recover them, so check the data that your scripts write.
       before_upgrade:
         - If sudo has `requiretty`, exempt the SSH user from it, or set `ansible_ssh_pipelining` to false. The roles now enable pipelining.
         - Use a release of `community.postgresql` before 6.0. The supported versions of ansible-core are 2.16 to 2.22, and Ansible warns with a later one.
@@ -126,7 +129,8 @@ releases:
         - No planned operation gives keys to a server whose clock is over 5 seconds off. A clock that was ahead deleted keys before they expired.
         - "`cistern.core.reboot` saves the Redis data first, and stops if that fails."
         - Redis point-in-time recovery covers the idle time between writes in new backups. A restore to such a time used an earlier backup.
-        - A Redis backup job waits for another member's lock on the repository. It failed, or reported the repository as unreachable.
+        - A Redis backup job waits up to 2 minutes for another member's lock on the repository. It failed, or reported the repository as unreachable.
+        - A Redis backup keeps its ID in lists and messages. Each verification changed it, and the ID of an earlier one selected no backup.
         - A Redis restore can read the repository of another deployment from a directory.
         - A `redis_version` that no repository offers is refused before it is pinned, also in check mode.
         - Backups work on Valkey 9.1 with expiring hash fields, and with pgBackRest 2.60 after a changed setting or a damaged page.

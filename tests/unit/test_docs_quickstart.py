@@ -25,7 +25,8 @@ def test_quickstart_keeps_the_variables_of_the_readme(tmp_path: Path) -> None:
     readme = play["roles"][0]["vars"]
     assert create_project(tmp_path, REDIS_PASSWORD="exported in the README") == 0
     group_vars = tmp_path / "redis-project/inventory/group_vars"
-    project = yaml.safe_load(text_of(group_vars / "redis/main.yml"))
+    host = yaml.safe_load(text_of(group_vars.parent / "hosts.yml"))["redis"]["hosts"]["cache1"]
+    project = yaml.safe_load(text_of(group_vars / "redis/main.yml").replace("{{ ansible_host }}", host["ansible_host"]))
     vault = yaml.safe_load(text_of(group_vars / "all/vault.yml"))
 
     assert "lookup('env', 'REDIS_PASSWORD')" in readme.pop("redis_password")
