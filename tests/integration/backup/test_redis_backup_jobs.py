@@ -117,7 +117,8 @@ def test_backup_keeps_its_id_in_every_message_after_verifications(jobs, primary,
     name = job.run("take")["snapshot"]["id"]
     for _ in range(2):
         assert job.run("verify")["text"] == Message("BACKUP_VERIFY", name)
-    steps = jobs[primary.name].restore(name, check=True)["steps"]
+    # The backups of earlier tests have more keys.
+    steps = jobs[primary.name].restore(name, check=True, cistern_confirm="cache")["steps"]
     assert {*re.findall(r"backup ([0-9a-f]{8})\b", " ".join(steps))} == {name}
 
 
