@@ -59,10 +59,11 @@ IGNORED_LINES = re.compile(
     # A dump omits the privileges that existed when an extension's script last granted one. PRIVILEGES has them all.
     r"|^\\(un)?restrict |^GRANT ALL ON FUNCTION pg_catalog\."
 )
-# Hashes of generated passwords, the IDs and primaries of Sentinels, a timer's phase, and the case of ISO.
+# Hashes of generated passwords, the IDs and primaries of Sentinels, a timer's phase, the case of ISO, and the day on
+# which an account was created.
 RANDOM_TEXT = re.compile(
     r"(?<=#)[0-9a-f]{64}|\b[0-9a-f]{40}$|(?<=^sentinel monitor )(\S+) \S+"
-    r"|(?<=\.timer loaded active )\w+|(?<=DateStyle\" TO ')(?i:iso)"
+    r"|(?<=\.timer loaded active )\w+|(?<=DateStyle\" TO ')(?i:iso)|(?:(?<=:[!*]:)|(?<=:!\*:))\d{5}(?=:)"
 )
 
 
