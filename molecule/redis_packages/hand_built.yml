@@ -25,6 +25,7 @@ all:
               # The server's defaults, which differ from Cistern's.
               client-output-buffer-limit: [normal 0 0 0, slave 268435456 67108864 60, pubsub 33554432 8388608 60]
               latency-monitor-threshold: 0
+              min-replicas-max-lag: 10
               rdb-del-sync-files: false
               repl-backlog-size: 1mb
               replica-ignore-disk-write-errors: false
