@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Compare redis-benchmark through the Redis proxy with a direct connection, and update docs/redis/proxy.md.
+"""Compare redis-benchmark through the Redis proxy with a direct connection, and update docs/concepts/performance.md.
 
 Recreates the hosts of molecule/redis_proxy, and uses its deployment without TLS. Exits with status 1 above the limits.
 """
@@ -20,7 +20,7 @@ import instances  # noqa: E402 - requires the paths above
 from conftest import Playbook  # noqa: E402 - requires the paths above
 
 INVENTORY = str(ROOT / "molecule/redis_proxy/inventory.yml")
-PAGE = ROOT / "docs/redis/proxy.md"
+PAGE = ROOT / "docs/concepts/performance.md"
 BEGIN, END = "<!-- written by bench/proxy.py -->\n", "<!-- end of what bench/proxy.py writes -->"
 MAX_ADDED_MILLISECONDS, MAX_MEGABYTES = 0.3, 50
 REPEATS, REQUESTS = 3, {1: 20000, 50: 100000}

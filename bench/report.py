@@ -130,7 +130,7 @@ def format_markdown(data):
 def save_and_print_results(data, path, is_complete):
     """Save the results to `path` and print the table.
 
-    With `is_complete`, update docs/concepts/performance.md. Any run that measured TLS updates docs/redis/tls.md.
+    With `is_complete`, update the first table of docs/concepts/performance.md. Measuring TLS updates its table there.
     """
     provisioners.write_json(path, data)
     table = list(build_rows(data))

@@ -14,8 +14,8 @@ The tools alternate within each round, so background load affects all of them; t
 its own hosts, which are recreated before every first run. After each run, the servers' configuration is verified
 (not timed), and a tool that fails is excluded. `ping` is `ansible all -m ping -b` on Cistern's hosts.
 
-A run of "4 defaults" with that role updates docs/concepts/performance.md. A run that includes tls updates
-docs/redis/tls.md.
+A run of "4 defaults" with that role updates the first table of docs/concepts/performance.md. A run that includes tls
+updates the TLS table there.
 """
 
 import os

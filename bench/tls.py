@@ -11,8 +11,8 @@ sys.path.insert(0, str(provisioners.ROOT / "tests/support"))
 import instances  # noqa: E402 - needs sys.path
 
 COMMANDS, REQUESTS = ("SET", "GET"), 200_000
-PAGE = provisioners.ROOT / "docs/redis/tls.md"
-BEGIN, END = "<!-- written by `make bench` -->\n", "<!-- end of what `make bench` writes -->"
+PAGE = provisioners.ROOT / "docs/concepts/performance.md"
+BEGIN, END = "<!-- written by bench/tls.py -->\n", "<!-- end of what bench/tls.py writes -->"
 
 
 def measure_tls_overhead(deployments, repeat):
@@ -55,7 +55,7 @@ def _run_benchmark(primary):
 
 
 def update_docs_table(results, caption):
-    """Update the table in docs/redis/tls.md. `caption` is the line below it."""
+    """Update the table in docs/concepts/performance.md. `caption` is the line below it."""
     names = list(dict.fromkeys(each["contender"] for each in results))
     lines = [f"| 50 clients | {' | '.join(names)} |", "|---|" + "---:|" * len(names)]
     for command in COMMANDS:
