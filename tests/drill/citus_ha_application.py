@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Verify that the example application recovers from each event of citus_ha.py without a restart.
+"""Verify that the example application recovers from each light event of citus_ha.py without a restart.
 
 Runs on the hosts of molecule/citus_ha/application.yml. Exits with status 1 if the application does not recover.
 """
@@ -21,7 +21,8 @@ from chat_load import Chatting
 from waiting import wait_for
 
 INVENTORY = str(citus_ha.ROOT / "molecule/citus_ha/application.yml")
-EVENTS = {name: event for name, event in citus_ha.EVENTS.items() if name != "conversion"}
+# The events under load bring their own SQL clients, which these hosts do not admit.
+EVENTS = {name: event for name, event in citus_ha.LIGHT_EVENTS.items() if name != "conversion"}
 
 
 class Registrations(Background):
