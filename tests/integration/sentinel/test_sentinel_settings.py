@@ -181,6 +181,28 @@ def test_failed_sentinel_start_restores_the_previous_configuration(cache, monkey
     assert read_ids(cache) == ids
 
 
+@pytest.mark.parametrize(
+    ("option", "spelling", "is_running"),
+    [
+        ("known-replica", "known-replica", False),
+        ("known-replica", "KNOWN-SLAVE", False),
+        ("known-sentinel", "known-sentinel", False),
+        ("known-replica", "known-replica", True),
+    ],
+)
+def test_run_repairs_a_file_that_lists_a_member_twice(cache, option, spelling, is_running):
+    ids, sentinel = read_ids(cache), cache.sentinels[0]
+    if not is_running:
+        sentinel.service.stop()
+    path = sentinel.host.path("/etc/redis/sentinel.conf")
+    line = next(line for line in path.read_text().splitlines() if option in line)
+    path.write_text(f"{path.read_text()}{line.replace(option, spelling)}\n")
+    assert "more than once" in str([sentinel.configure(), sentinel.configure("restart")])
+    assert path.read_text().count(line) == 1
+    cache.wait_until_healthy().assert_sentinels_unchanged()
+    assert read_ids(cache) == ids
+
+
 def test_adding_and_removing_sentinel_hook_scripts_is_idempotent(cache, tmp_path):
     script = tmp_path / "hook"
     script.write_text("#!/bin/sh\n")

@@ -241,14 +241,11 @@ def update_config(text: str, content: str, deployments: Sequence[MonitoredDeploy
     names = {each.name: each.settings for each in deployments}
     current_endpoints = topology.map_other_endpoints([server for each in deployments for server in each.members])
     managed = {name for name, _args, _line in _parse_lines(content) if name != "user"} | {*TLS}
-    kept, present, servers = [], [], set()
+    kept, present = [], []
     for name, args, line in _parse_lines(text):
         hook = name[len("sentinel ") :] in HOOKS and args[:1] and args[0] in names
         if name.partition(" ")[2] in ("monitor", *MEMBER_OPTIONS):
             line = _replace_endpoint_in_config_line(name, args, line, current_endpoints)
-            if line in servers:  # The member was listed under both of its ports.
-                continue
-            servers.add(line)
         option, value = tls.MIGRATION_FAILOVER_TIMEOUT
         if name == f"sentinel {option}" and args[1] == value and args[0] in names:
             line = f"{name} {args[0]} {names[args[0]].get(option, DEFAULTS[option])}"
@@ -263,7 +260,30 @@ def update_config(text: str, content: str, deployments: Sequence[MonitoredDeploy
         for option, path in hooks.items()
         if path
     ]
-    return content + "".join(line + "\n" for line in kept + added)
+    # A member may have been listed under both of its ports.
+    return content + "".join(line + "\n" for line in _omit_repeated_members(kept) + added)
+
+
+def has_repeated_members(text: str) -> bool:
+    """Whether sentinel.conf lists a member twice. Sentinel can write such a file, but does not start with it."""
+    lines = configuration.split_lines(text)
+    return _omit_repeated_members(lines) != lines
+
+
+def _omit_repeated_members(lines: Iterable[str]) -> list[str]:
+    """A peer is identified by its ID, and a replica by its endpoint (createSentinelRedisInstance in src/sentinel.c)."""
+    first: dict[object, str] = {}
+    for number, line in enumerate(lines):
+        name, args, _line = next(_parse_lines(line), ("", [], ""))
+        key: object = number
+        if name == "sentinel known-sentinel" and len(args) == 4:
+            key = (name, args[0], args[3])
+        elif name in ("sentinel known-replica", "sentinel known-slave"):
+            key = ("replica", *args)
+        elif name == "sentinel monitor":
+            key = (name, *args)
+        first.setdefault(key, line)
+    return list(first.values())
 
 
 def _replace_endpoint_in_config_line(

@@ -189,6 +189,8 @@ def _find_restart_reasons(spec: SentinelSpec, state: LocalSentinelState, wanted:
         return []
     is_live_configurable = state.is_running and state.has_acl
     reasons = [] if state.is_written_by_cistern else [RestartReason(f"{spec.conf.path} was not written by Cistern")]
+    if conf.has_repeated_members(state.text or ""):
+        reasons.append(RestartReason(f"{spec.conf.path} lists a member more than once"))
     reasons += _compare_directives(state, wanted)
     moved = any(reason.name in ("port", "tls-port", "bind") for reason in reasons)
     reasons += [
