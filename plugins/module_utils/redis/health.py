@@ -21,7 +21,7 @@ from .topology import Deployment, NodeState, SentinelState, View
 WRITE_SETTINGS = ("min-replicas-to-write", "save", "stop-writes-on-bgsave-error")
 UNBLOCK_REMEDY = (
     "A {operation} has blocked writes. If it is no longer running, repeat its command to resume it, or run "
-    "cistern.core.redis to abandon it and keep the current data."
+    "cistern.core.redis{option} to abandon it and keep the current data."
 )
 PAUSE_REMEDY = (
     "Writes seem to be paused. Unless a switchover, a backup or a shutdown is in progress, run CLIENT UNPAUSE, or "
@@ -50,11 +50,13 @@ def check_writes(host: str, info: Info, settings: Mapping[str, str]) -> Iterator
             values={"host": host},
         )
     if has_too_few_replicas(info, settings) and not write_block.is_retired(block.value):
+        option = " with -e cistern_confirm=reopen:<deployment>" if block is write_block.Block.RESTORE else ""
+        unblock = UNBLOCK_REMEDY.format(operation=block.name.lower(), option=option)
         yield Finding(
             "REDIS_TOO_FEW_REPLICAS",
             f"{host} rejects writes: {info.get_int('min_slaves_good_slaves')} replicas are in sync, and "
             f"min-replicas-to-write is {settings['min-replicas-to-write']}",
-            UNBLOCK_REMEDY.format(operation=block.name.lower()) if block else "Start or reconnect the replicas.",
+            unblock if block else "Start or reconnect the replicas.",
             values={"host": host},
         )
 

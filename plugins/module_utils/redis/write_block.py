@@ -9,6 +9,8 @@ from __future__ import annotations
 
 import enum
 
+from ..host.quoting import format_extra_variable
+
 DIRECTIVE = "min-replicas-to-write"
 # Redis ignores DIRECTIVE while this directive is 0.
 MAX_LAG = "min-replicas-max-lag"
@@ -50,3 +52,7 @@ def is_retired(value: int | str | None) -> bool:
 def format_reopen_confirmation(deployment: str) -> str:
     """Return the entry of cistern_confirm. The plain name confirms other risks, and must not also reopen a site."""
     return f"reopen:{deployment}"
+
+
+def format_reopen_command(deployment: str) -> str:
+    return f"cistern.core.redis {format_extra_variable('cistern_confirm', format_reopen_confirmation(deployment))}"

@@ -6,7 +6,6 @@ from unittest import mock
 
 import pytest
 import redis
-from ansible_collections.cistern.core.plugins.module_utils.redis import health
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore import server
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.shards import users
 from ansible_collections.cistern.core.plugins.module_utils.redis.restore.steps import CompareData
@@ -133,6 +132,17 @@ def test_server_is_emptied_first_if_replaying_and_filtering_need_its_memory(netw
     assert client.dbsize() == 3
 
 
+def reopen(deployment):
+    """Neither a routine run nor the confirmation of other risks ends the write block."""
+    for confirm in ("", "cache"):
+        deployment.variables["cistern_confirm"] = confirm
+        with raises(ModuleFailed, "REDIS_RESTORE_UNFINISHED", "-e cistern_confirm=reopen:cache"):
+            deployment.configure()
+    deployment.variables["cistern_confirm"] = "reopen:cache"
+    assert "REDIS_DATA_KEPT" not in str(deployment.configure())
+    del deployment.variables["cistern_confirm"]
+
+
 @pytest.mark.smoke
 def test_abandoned_restore_does_not_select_the_next_backup(network):
     deployment, jobs, client = deploy(network)
@@ -146,9 +156,9 @@ def test_abandoned_restore_does_not_select_the_next_backup(network):
         job.restore()
     with pytest.raises(redis.ResponseError, match="NOREPLICAS"):
         client.set("new", 1)
-    assert health.UNBLOCK_REMEDY.format(operation="restore") in str(deployment.health())
+    assert "-e cistern_confirm=reopen:" in str(deployment.health())
 
-    deployment.converge()
+    reopen(deployment)
     client.set("new", 1)
     client.set("expiring", 1, ex=2)
     new = job.run("take")["snapshot"]["id"]
@@ -169,5 +179,5 @@ def test_abandoning_the_write_block_of_a_cluster_restores_undeclared_users(netwo
     users.WriteBlock(nodes, {"": users.read_user_rules(nodes, "")}).revoke_write_permissions()
     with pytest.raises(redis.exceptions.NoPermissionError):
         client.set("key", 1)
-    deployment.converge()
+    reopen(deployment)
     assert client.acl_list() == before

@@ -136,7 +136,10 @@ def test_full_cluster_is_restored_after_an_abandoned_restore(cluster, jobs, data
         raises(ModuleFailed, "RESTORE_INCOMPLETE"),
     ):
         job.restore(cistern_confirm="feed")
-    cluster.deployment.converge()
+    with raises(ModuleFailed, "REDIS_RESTORE_UNFINISHED"):
+        cluster.deployment.converge()
+    with mock.patch.dict(cluster.deployment.variables, cistern_confirm="reopen:feed"):
+        cluster.deployment.converge()
     for node, before in zip(cluster.nodes, users, strict=True):
         # Resetting a user adds this default flag.
         assert str(node.call("ACL", "LIST")).replace(" sanitize-payload", "") == str(before).replace(

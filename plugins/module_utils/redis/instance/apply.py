@@ -84,7 +84,9 @@ def run_phase(
 def _plan(spec: InstanceSpec, state: InstanceState) -> Plan:
     """Raises LosesData if a risk is unconfirmed."""
     planned = plan_instance_changes(spec, state)
-    return Plan(planned, bool(safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)))
+    risks = safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
+    # Ending a restore replaces no data, and must not need disk space for a copy.
+    return Plan(planned, any(risk.code != "REDIS_RESTORE_UNFINISHED" for risk in risks))
 
 
 def _select_actions(planned: list[InstanceStep]) -> list[InstanceStep]:

@@ -34,6 +34,7 @@ from .. import (
     saving,
     tls,
     topology_queries,
+    write_block,
 )
 from ..client import Client, Link, RedisError
 from ..restarts import RestartReason, format_reasons
@@ -224,9 +225,23 @@ class SetConfig(InstanceStep):
     def find_risks(self, spec: InstanceSpec, state: InstanceState) -> Iterator[Risk]:
         yield from setting_risks.find_risks_of_new_settings(spec, state)
         yield from replication_risks.find_risks_of_reconnecting_replica(spec, state)
+        # A replica of another member has that member's data, whatever an earlier restore has left.
+        is_replica = state.replication and state.view and state.replication.upstream in state.view.nodes
+        if write_block.identify(self.before.get(write_block.DIRECTIVE)) is write_block.Block.RESTORE and not is_replica:
+            yield _build_unfinished_restore_risk(spec)
 
     def apply(self, target: Instance) -> None:
         _set_config(target, self.after)
+
+
+def _build_unfinished_restore_risk(spec: InstanceSpec) -> Risk:
+    return Risk(
+        "REDIS_RESTORE_UNFINISHED",
+        f"An unfinished restore blocks writes to {spec.deployment_name}, whose data may be incomplete. This run would "
+        "allow writes again, and resuming the restore would then discard them.",
+        "Repeat the command of that restore to finish it, or restore its rollback backup.",
+        write_block.format_reopen_confirmation(spec.deployment_name),
+    )
 
 
 def _set_config(target: Instance, values: Settings) -> None:
@@ -391,10 +406,13 @@ class RestoreDefaultRules(InstanceStep):
 
 @dataclass(frozen=True)
 class AbandonRestore(InstanceStep):
-    code, hazard = "ACL_ABANDON_RESTORE", HARMLESS
+    code, hazard = "ACL_ABANDON_RESTORE", Hazard(Effect.DESTROYS_DATA)
 
     def describe(self) -> str:
         return "abandon an unfinished restore, and allow the users to write again"
+
+    def find_risks(self, spec: InstanceSpec, state: InstanceState) -> Iterator[Risk]:
+        yield _build_unfinished_restore_risk(spec)
 
     def apply(self, target: Instance) -> None:
         lines = [line.split(" ") for line in target.client.execute_command("ACL", "LIST")]

@@ -99,8 +99,12 @@ class BaseRun(abc.ABC, Generic[State, Self]):
         if previous := self.journal.rollback_backup:
             remedies.append(f"to abandon it and return to the previous data, run {self._format_command(previous)}")
         first = "" if can_keep_data else f"send REPLICAOF NO ONE to {self.spec.host} and "
-        remedies.append(f"to abandon it and allow writes to data that may be incomplete, {first}run cistern.core.redis")
+        remedies.append(f"to abandon it and allow writes to data that may be incomplete, {first}run {self._reopening}")
         return Finding("RESTORE_INCOMPLETE", state, "; ".join(remedies))
+
+    @property
+    def _reopening(self) -> str:
+        return write_block.format_reopen_command(self.spec.deployment.name)
 
     def _format_command(self, selector: str) -> str:
         target = format_extra_variable("cistern_target", self.spec.deployment.name)
@@ -200,7 +204,7 @@ class Run(BaseRun[RestoreState, "Run"]):
 
     def _handle_failure(self) -> Finding:
         if self.is_verified:
-            remedy = "Run cistern.core.redis to reset the temporary settings"
+            remedy = f"Run {self._reopening} to reset the temporary settings"
             return Finding(
                 "RESTORE_CLEANUP_INCOMPLETE",
                 "The backup was restored, but writes or failover may still be blocked",
@@ -220,7 +224,7 @@ class Run(BaseRun[RestoreState, "Run"]):
                 "RESTORE_ROLLBACK_INCOMPLETE",
                 problem,
                 "Writes may still be blocked. Fix the cause, then repeat the command to resume the restore, "
-                "or run cistern.core.redis to abandon it",
+                f"or run {self._reopening} to abandon it",
             )
         observe.delete_journal(self.jobs.state)
         return self._explain_rollback()

@@ -44,7 +44,7 @@ class ClusterRun(BaseRun[ClusterRestoreState, "ClusterRun"]):
     def unblock_writes(self) -> None:
         for endpoint in WriteBlock(self.nodes, self.journal.users).restore_write_permissions():
             host = self.nodes.hosts.get(endpoint, endpoint)
-            problem = f"{host} is unreachable, and will reject writes until it is restarted"
+            problem = f"{host} is unreachable, and will reject writes until it restarts or you run {self._reopening}"
             self.warn(Finding("RESTORE_NODE_STILL_READ_ONLY", problem))
         delete_journal(self.jobs.state)
 
@@ -64,6 +64,6 @@ class ClusterRun(BaseRun[ClusterRestoreState, "ClusterRun"]):
             return Finding(
                 "RESTORE_ROLLBACK_INCOMPLETE",
                 problem,
-                "Repeat the command to resume the restore, or run cistern.core.redis to abandon it",
+                f"Repeat the command to resume the restore, or run {self._reopening} to abandon it",
             )
         return self._explain_rollback()
