@@ -2,7 +2,7 @@
 
 This check (the data-safety guard) runs before the first step of every plan. A step's Hazard describes what its type can
 do. A Risk describes what one step would do to the observed data, and names the host, deployment or database that the
-operator must confirm.
+operator must confirm. access.py has the risks to logins and ports.
 """
 
 from __future__ import annotations
@@ -113,10 +113,15 @@ def refuse_unconfirmed_risks(
     Otherwise return the confirmed risks. The caller must keep a copy of the data that they affect.
     """
     risks = list(dict.fromkeys(risk for step in steps for risk in step.find_risks(spec, state)))
-    names = {name.strip() for name in confirmed}
-    if refused := [risk.finding for risk in risks if not risk.target or risk.target not in names]:
+    if refused := list_unconfirmed(risks, confirmed):
         raise LosesData(*refused)
     return risks
+
+
+def list_unconfirmed(risks: Iterable[Risk], confirmed: Iterable[str]) -> list[Finding]:
+    """Return the error of each risk whose target is not in `confirmed` (cistern_confirm)."""
+    names = {name.strip() for name in confirmed}
+    return [risk.finding for risk in risks if not risk.target or risk.target not in names]
 
 
 def describe_steps(steps: Iterable[Step[Spec_contra, State_contra, Target_contra]]) -> list[str]:

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from ansible.module_utils.common.validation import check_type_list
 
-from ...module_utils.host import records
+from ...module_utils.host import access, records
 from ...module_utils.host.errors import Refused
 from ...module_utils.host.findings import Finding, format_all
 from ...module_utils.host.formatting import format_count
@@ -236,10 +236,13 @@ def build_failure_result(
     """
     risks = format_all(each for each in errors if each.code in DATA_SAFETY_CODES)
     unsafe = format_all(each for each in errors if each.code in UNSAFE_PATH_CODES)
-    others = [each for each in errors if each.code not in DATA_SAFETY_CODES | UNSAFE_PATH_CODES]
+    lockouts = format_all(each for each in errors if each.code in access.CODES)
+    others = [each for each in errors if each.code not in {*DATA_SAFETY_CODES, *UNSAFE_PATH_CODES, *access.CODES}]
     states = format_all(each for each in others if inspected and not _is_about_variable(each, inspected))
     mistakes = [text for text in format_all(others) if text not in states]
     sections = {
+        # The wrong vault causes other errors too, so this comes first.
+        Finding("ACCESS_AT_RISK", "The run was refused because it would lock out clients."): lockouts,
         Finding("INVENTORY_INVALID", f"The inventory has {format_count(len(mistakes), 'error')}."): mistakes,
         Finding(
             "DATA_AT_RISK", f"The run was refused due to {format_count(len(risks), 'risk')} to the servers' data."

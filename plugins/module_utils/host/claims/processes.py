@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple, TypeVar
 
 from .. import fs, records
+from ..access import Connection
 
 PROC = "/proc"
 T = TypeVar("T")
@@ -263,13 +264,18 @@ def _read_listeners(table: str, ports: Collection[int]) -> Iterator[_Socket]:
 
 def list_connected_clients(port: int) -> set[tuple[str, int]]:
     """Return {(address, port)} of the clients connected to a local port."""
-    found = set()
+    return {*map_connections([port])}
+
+
+def map_connections(ports: Collection[int]) -> dict[tuple[str, int], Connection]:
+    """Return the connections to these local ports, by the client's address and port."""
+    found = {}
     for table in filter(fs.exists, TABLES):
         with fs.open(table, encoding="ascii") as lines:
             for _number, own, other, state, *_more in map(str.split, lines):
-                if state == CONNECTED and int(own.rpartition(":")[2], 16) == port:
-                    address, _colon, number = other.partition(":")
-                    found.add((decode_proc_net_address(address), int(number, 16)))
+                if state == CONNECTED and (port := int(own[-4:], 16)) in ports:
+                    address, client = (decode_proc_net_address(each[:-5]) for each in (own, other))
+                    found[client, int(other[-4:], 16)] = Connection(address, port, client)
     return found
 
 
