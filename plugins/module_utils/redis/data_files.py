@@ -183,6 +183,12 @@ def get_data_user(settings: Settings) -> str:
     return owner if owner in flavors.FLAVORS else flavors.USER
 
 
+def count_databases(settings: Settings) -> int:
+    """A cluster node ignores `databases`. Only Valkey 9 and later have cluster-databases."""
+    is_cluster = settings.get("cluster-enabled") == "yes"
+    return int(settings.get("cluster-databases", 1) if is_cluster else settings["databases"])
+
+
 def is_persistent(settings: Settings) -> bool:
     return settings.get("appendonly") == "yes" or settings.get("save") != ""
 

@@ -99,9 +99,17 @@ def _validate_instance(deployment: Deployment, instance: Instance, node: Member)
     if parse_integer_or_default(instance.directives.get("databases"), 1) != 1:
         yield Finding(
             "CLUSTER_MULTIPLE_DATABASES",
-            "Redis Cluster supports only database 0",
+            "has no effect in a Cluster, where Cistern supports only database 0",
             "Remove this setting, and separate applications by key prefix or by deployment",
             instance.locate("databases"),
+        )
+    if parse_integer_or_default(instance.directives.get("cluster-databases"), 1) > 1:
+        yield Finding(
+            "CLUSTER_MULTIPLE_DATABASES",
+            "Cistern moves and restores only database 0 of a Cluster, so keys in the others could be lost",
+            "Remove this setting. Running nodes keep it until their other databases are empty; see "
+            "docs/redis/valkey.md#several-databases-in-a-cluster",
+            instance.locate("cluster-databases"),
         )
     if (min_replicas := instance.get_integer("min-replicas-to-write")) > deployment.replicas:
         yield Finding(

@@ -47,9 +47,10 @@ def _list_instance_variables(instance: Instance, reset: Mapping[str, str]) -> Ne
     directives = {
         name: convert_reported_value(text, known[name].type if name in known else "")
         for name, text in reset.items()
-        # Cistern's replicas log in as `default`, and a cluster has one database whatever it reports.
+        # Cistern's replicas log in as `default`, and a cluster may have only one database.
         if name not in (*schema.MANAGED_DIRECTIVES, "masteruser", "primaryuser")
-        if not instance.is_declared(name) and not (name == "databases" and instance.mode.has_slots)
+        if not instance.is_declared(name)
+        and not (name in ("databases", "cluster-databases") and instance.mode.has_slots)
     }
     variables: Needed = {}
     if "bind" in reset and (addresses := _add_lost_addresses(reset["bind"].split(), instance.bind)):

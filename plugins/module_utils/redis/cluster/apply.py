@@ -163,7 +163,7 @@ class Convergence:
             moves = rebalance.plan_rebalance(rebalance.map_primaries_to_slots(state), weight, hosts)
             steps = functions.add_library_copy_steps(moves, state, hosts)
         if _count_moved_slots(steps):
-            state = self.nodes.add_acl_users_and_slot_key_counts(state)
+            state = self.nodes.add_migration_details(state)
         confirmed = refuse_unconfirmed_risks(steps, self.spec, self._predict(state), self.options.confirm)
         if not self.options.total and not self._steps:
             self._notes += [Finding(risk.code, f"{risk.loss} Confirmed. {risk.alternative}") for risk in confirmed]

@@ -41,6 +41,7 @@ def query_cluster_state_from_node(client: Client, info: Info | None = None) -> N
         entries=table.entries,
         open_slots=table.open_slots + imports,
         keys=state.keys,
+        databases=list(info.keyspace),
         link_up=state.is_link_up,
         syncing=state.is_syncing or state.is_loading,
         work=state.work,
@@ -129,14 +130,16 @@ class Nodes:
         counts = self.client(endpoint).execute_pipeline([("CLUSTER", "COUNTKEYSINSLOT", slot) for slot in numbers])
         return dict(zip(numbers, map(int, counts)))
 
-    def add_acl_users_and_slot_key_counts(self, state: ClusterState) -> ClusterState:
-        """Return the state with each node's ACL users and key count per slot, for the guard of a slot migration."""
+    def add_migration_details(self, state: ClusterState) -> ClusterState:
+        """Return the state with each node's ACL users, key count per slot and number of databases."""
         views = dict(state.nodes)
         for endpoint, view in state.reachable.items():
             users = acl.read_users(self.client(endpoint))
             enabled = [name for name, rules in users.items() if "on" in rules.split()]
+            settings = parse_pairs(self.command(endpoint, "CONFIG", "GET", "cluster-databases"))
             views[endpoint] = replace(
                 view,
+                database_count=int(settings.get("cluster-databases", 1)),
                 users=[name for name in enabled if not name.startswith(acl.PREFIX)],
                 slot_keys=self.count_keys_by_slot(endpoint, view.list_own_slots()),
             )
@@ -175,9 +178,12 @@ def predict_state_after_starting_nodes(state: ClusterState) -> ClusterState:
 
 
 def predict_state_after_configuring_nodes(spec: ClusterSpec, state: ClusterState) -> ClusterState:
-    """Return the cluster state expected after the playbook has started new nodes and applied their maxmemory."""
+    """Return the cluster state expected after the playbook has started new nodes and applied their settings."""
     views = predict_state_after_starting_nodes(state).nodes
     limits = {each.endpoint: each.maxmemory for each in spec.nodes if each.maxmemory is not None}
     return ClusterState(
-        {each: replace(view, maxmemory=limits.get(each, view.maxmemory)) for each, view in views.items()}
+        {
+            each: replace(view, maxmemory=limits.get(each, view.maxmemory), database_count=1)
+            for each, view in views.items()
+        }
     )

@@ -15,6 +15,9 @@ from .state import ClusterState, NodeView
 # Slot counts of balanced shards differ slightly, so their memory limits per slot do too.
 CAPACITY_TOLERANCE = 0.05
 RAISE_MAXMEMORY = "Raise maxmemory with cistern.core.redis"
+EMPTY_DATABASES = (
+    "On each primary, move the keys to database 0 with MOVE, or delete them with FLUSHDB; see docs/redis/valkey.md."
+)
 
 
 class Transfer(NamedTuple):
@@ -77,6 +80,22 @@ def find_risk_of_exceeding_maxmemory(
         f"{RAISE_MAXMEMORY}, or use more shards. Only a backup can restore evicted keys.",
         target.host,
     )
+
+
+def find_risk_of_other_databases(host: str, view: NodeView) -> Iterator[Risk]:
+    """Yield a risk if a node has, or may receive, keys outside database 0. Valkey 9 allows them.
+
+    CLUSTER COUNTKEYSINSLOT and GETKEYSINSLOT cover one database, but a node that loses a slot deletes its keys in all.
+    """
+    loss = "Cistern moves and restores only database 0 of a Cluster, so keys in the others would be lost."
+    if highest := max(view.databases, default=0):
+        yield Risk("CLUSTER_MULTIPLE_DATABASES", f"{host} has keys in database {highest}. {loss}", EMPTY_DATABASES)
+    elif view.database_count > 1:
+        yield Risk(
+            "CLUSTER_MULTIPLE_DATABASES",
+            f"{host} runs with cluster-databases {view.database_count}. {loss}",
+            "Remove that setting, and let cistern.core.redis restart the nodes first.",
+        )
 
 
 def find_risks_to_clients_of_moved_slots(

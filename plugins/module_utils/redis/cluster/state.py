@@ -25,6 +25,8 @@ class NodeView:
     entries: dict[str, NodeEntry] = field(default_factory=dict)
     open_slots: list[OpenSlot] = field(default_factory=list)
     keys: int = 0
+    # The numbers of the databases that have keys.
+    databases: list[int] = field(default_factory=list)
     # Whether the replication link is up, and whether the node is synchronizing or loading.
     link_up: bool = False
     syncing: bool = False
@@ -42,9 +44,10 @@ class NodeView:
     limits: WriteLimits = field(default_factory=WriteLimits)
     # A primary's function libraries, {name: digest of the code}; None if they cannot be listed.
     libraries: dict[str, str] | None = field(default_factory=dict)
-    # Only observed before a migration: the names of enabled ACL users, and {slot: number of keys}.
+    # Only observed before a migration: the names of enabled ACL users, {slot: number of keys}, and cluster-databases.
     users: list[str] | None = None
     slot_keys: dict[int, int] | None = None
+    database_count: int = 1
     # Of a stopped node: whether it has a nodes.conf that lists other nodes. None if unknown.
     is_member: bool | None = None
     # {slot: number of keys} for open and unassigned slots; None if the keys were not counted.

@@ -259,6 +259,7 @@ class MoveSlots(ClusterStep):
             if move.target == self.target
         ]
         source = state.get_view_of_primary(self.source.endpoint)
+        yield from risks.find_risk_of_other_databases(self.source.host, source)
         yield from risks.find_risk_of_exceeding_maxmemory(source, self.target, incoming, spec, state)
         if source.keys:
             clock = state.nodes[self.target.endpoint].limits.clock
@@ -341,6 +342,9 @@ class ReturnKeys(ClusterStep):
             f"{self.target}"
         )
 
+    def find_risks(self, spec: ClusterSpec, state: ClusterState) -> Iterator[Risk]:
+        return risks.find_risk_of_other_databases(self.source.host, state.nodes[self.source.endpoint])
+
     def apply(self, run: Run) -> None:
         mover = SlotMigrator(run.nodes, self.source.endpoint, self.target.endpoint, run.ids)
         try:
@@ -353,7 +357,7 @@ class ReturnKeys(ClusterStep):
 
 @dataclass(frozen=True)
 class CloseSlots(ClusterStep):
-    code, hazard = "CLUSTER_CLOSE_SLOTS", HARMLESS
+    code, hazard = "CLUSTER_CLOSE_SLOTS", Hazard(Effect.DESTROYS_DATA)
     node: NodeRef
     # The owner of the slots, if the node must be told about it.
     owner: NodeRef | None
@@ -361,6 +365,9 @@ class CloseSlots(ClusterStep):
 
     def describe(self) -> str:
         return f"clear the migration state of {format_ranges(self.slots)} on {self.node}"
+
+    def find_risks(self, spec: ClusterSpec, state: ClusterState) -> Iterator[Risk]:
+        return risks.find_risk_of_other_databases(self.node.host, state.nodes[self.node.endpoint])
 
     def apply(self, run: Run) -> None:
         endpoint = self.node.endpoint

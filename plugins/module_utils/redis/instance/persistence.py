@@ -107,11 +107,14 @@ def _read_data_directives(text: str) -> Settings | None:
     return None
 
 
+def has_fewer_databases(old: Settings, new: Settings) -> bool:
+    return data_files.count_databases(new) < data_files.count_databases(old)
+
+
 def needs_aof_rewrite(old: Settings, new: Settings) -> bool:
     """Whether the AOF may contain commands that a server with the new settings cannot replay."""
     loses_commands = not {*old["rename-command"].split()} <= {*new["rename-command"].split()}
-    loses_databases = int(new["databases"]) < int(old["databases"])
-    return old["appendonly"] == new["appendonly"] == "yes" and (loses_commands or loses_databases)
+    return old["appendonly"] == new["appendonly"] == "yes" and (loses_commands or has_fewer_databases(old, new))
 
 
 def rewrite_aof(client: Client, old: Settings, new: Settings) -> None:
@@ -121,7 +124,7 @@ def rewrite_aof(client: Client, old: Settings, new: Settings) -> None:
     except RedisError as error:
         # With BGREWRITEAOF disabled, rely on rollback. That does not cover a missing database: Redis would start and
         # replay its commands in another one.
-        if replies.classify(error) is not replies.Kind.UNKNOWN_COMMAND or int(new["databases"]) < int(old["databases"]):
+        if replies.classify(error) is not replies.Kind.UNKNOWN_COMMAND or has_fewer_databases(old, new):
             raise
 
 

@@ -11,6 +11,7 @@ from ...host.findings import Finding
 from ...host.formatting import format_redis_size, format_size
 from ...host.safety import Risk
 from .. import acl_file, data_files, incomplete, modules
+from ..cluster.risks import EMPTY_DATABASES
 from ..data_files import DataFiles
 from .persistence import TEMPORARY_SAVE_POINT
 from .spec import InstanceSpec
@@ -114,15 +115,22 @@ def _find_risks_of_keyspace_change(change: _Change) -> Iterator[Risk]:
     highest = max(state.databases if state.running else change.data.databases, default=0)
     # An AOF can also contain commands for databases that are empty by now.
     is_known = state.running or (change.data.exact and old["appendonly"] == "no")
-    if int(new["databases"]) <= highest:
+    count = data_files.count_databases(new)
+    if count <= highest and new["cluster-enabled"] == "yes":
+        yield Risk(
+            "REDIS_DATABASE_HAS_KEYS",
+            f"{subject} uses database {highest}, which a Cluster node without cluster-databases could not load.",
+            EMPTY_DATABASES,
+        )
+    elif count <= highest:
         yield Risk(
             "REDIS_DATABASE_HAS_KEYS",
             f"the setting `databases` is {new['databases']}, but {subject} uses database "
             f"{highest}. With this setting, Redis could not load that database.",
             f"Set databases to at least {highest + 1}, or empty that database first.",
         )
-    elif int(new["databases"]) < int(old["databases"]) and not is_known:
-        yield _build_unverifiable_setting_risk(subject, f"databases {new['databases']}", spec)
+    elif count < data_files.count_databases(old) and not is_known:
+        yield _build_unverifiable_setting_risk(subject, f"databases {count}", spec)
     if old["cluster-enabled"] != new["cluster-enabled"]:
         yield Risk(
             "REDIS_CLUSTER_MODE_CHANGED",

@@ -35,6 +35,7 @@ from .steps import (
     FlushCluster,
     SaveCurrentData,
     SendKeys,
+    require_only_database_0,
 )
 
 ALL_SLOTS = [f"0-{slots.COUNT - 1}"]
@@ -86,4 +87,6 @@ def plan_cluster_restore(spec: RestoreSpec, state: ClusterRestoreState) -> list[
     steps += [SendKeys(number, len(parts), spec.host) for number in range(len(parts))]
     steps += [CompareData(), AllowWrites()]
     refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
+    if not backup.moment:
+        require_only_database_0(number for part in parts for number in part.databases or ())
     return steps

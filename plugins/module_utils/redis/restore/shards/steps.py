@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from ....host import fs
@@ -14,6 +14,7 @@ from ....host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from ... import key_filter
 from ...backups import Backup, FetchResult, SaveResult
 from ...client import Client
+from ...cluster.risks import find_risk_of_other_databases
 from ...cluster.slots import expand_ranges
 from ...cluster.state import ClusterState
 from .. import risks, server
@@ -62,14 +63,17 @@ class FetchBackup(ClusterRestoreStep):
             raise Refused(Finding("BACKUP_NO_SPACE", problem, "Free disk space first"))
 
 
+def require_only_database_0(databases: Iterable[int]) -> None:
+    if highest := max(databases, default=0):
+        problem = f"the backup has keys in database {highest}, but Cistern restores only database 0 into a cluster"
+        remedy = "Select another backup, or see docs/redis/valkey.md#several-databases-in-a-cluster"
+        raise Refused(Finding("RESTORE_MULTIPLE_DATABASES", problem, remedy))
+
+
 def _fetch(run: ClusterRun, part: Backup, directory: str, may_defer: bool = True) -> FetchResult:
     request = run.spec.build_fetch_request(part.original_id if run.spec.backup.parts else None)
     found = run.jobs.run_backup_operation("fetch", FetchResult, replace(request, may_defer=may_defer))
-    if set(found.databases) - {0}:
-        problem = "the backup has keys outside database 0, which a cluster does not support"
-        raise Refused(
-            Finding("RESTORE_MULTIPLE_DATABASES", problem, "Restore it into a deployment that is not a cluster")
-        )
+    require_only_database_0(found.databases)
     if found.module_state:
         run.refuse_unconfirmed_risks(replace(run.spec, module_state=found.module_state))
     fs.rmtree(directory, ignore_errors=True)
@@ -158,6 +162,9 @@ class FlushCluster(ClusterRestoreStep):
 
     def find_risks(self, spec: RestoreSpec, state: ClusterRestoreState) -> Iterator[Risk]:
         yield from risks.find_risk_of_restoring_much_smaller_backup(spec, state.journal)
+        # The rollback backup could not be restored.
+        for endpoint, view in state.cluster.primaries.items() if not state.is_write_blocked else ():
+            yield from find_risk_of_other_databases(spec.deployment.hosts[endpoint], view)
         if spec.module_state and not risks.is_resumed(spec, state.journal):
             yield Risk(
                 "RESTORE_MODULE_STATE_LOST",

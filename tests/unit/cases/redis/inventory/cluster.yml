@@ -150,7 +150,7 @@ cluster_rejects_multiple_databases:
   common:
     redis_mode: cluster
     redis_password: long.enough.for.all
-    redis_config: {databases: 4}
+    redis_config: {databases: 4, cluster-databases: 4}
   hosts:
     a1:
       machine: 10.0.0.1
@@ -172,6 +172,7 @@ cluster_rejects_multiple_databases:
       says: {redis_address: 10.0.0.3, redis_instance: second, redis_port: 6380}
   errors:
     - [CLUSTER_MULTIPLE_DATABASES, cache, databases, redis_config, 0]
+    - [CLUSTER_MULTIPLE_DATABASES, cache, cluster-databases, redis_config, 0]
 
 cluster_rejects_only_declared_directives_too_new_for_server:
   # Baseline directives that the server does not support are omitted instead.
