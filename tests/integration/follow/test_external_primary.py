@@ -326,8 +326,22 @@ def test_either_permission_is_enough_to_lose_no_write(network, source, rule):
     promote_under_writes(follow(network, source, *REPLICATE, rule).converge(), source)
 
 
-def test_source_whose_writes_cannot_be_stopped_needs_a_confirmation(network, source):
-    deployment = follow(network, source, *REPLICATE).converge()
+def test_pause_of_the_source_does_not_expire(network, source):
+    deployment = follow(network, source, *REPLICATE, "+client").converge()
+    source.call("CONFIG", "SET", "slowlog-log-slower-than", 0)
+    promote(deployment)
+    pauses = [each["command"].split() for each in source.client().slowlog_get(128)]
+    assert max(int(words[2]) for words in pauses if len(words) == 4 and words[1] in ("PAUSE", b"PAUSE")) > 10**12
+    with pytest.raises(redis.TimeoutError):
+        source.client(socket_timeout=0.3).set("late", 1)
+    source.service.stop()
+
+
+@pytest.mark.parametrize("rules", [(), ("+client",)], ids=["no pause", "pause with a replica"])
+def test_source_whose_writes_cannot_be_stopped_needs_a_confirmation(network, source, rules):
+    if rules:
+        start_replica(network, source)
+    deployment = follow(network, source, *REPLICATE, *rules).converge()
     with raises(ModuleFailed, "PROMOTION_SOURCE_WRITABLE"):
         promote(deployment)
     promote(deployment, confirm=["cache"])

@@ -80,7 +80,7 @@ def _observe(servers: Servers, view: topology.View) -> PromotionState:
         # Only a server that supports and allows the command validates its timeout.
         can_pause=not found.problem and "negative" in servers.source.try_command("CLIENT", "PAUSE", -1, "WRITE"),
         source_min_replicas=source_min_replicas,
-        source_replicas={} if source_min_replicas is None else _query_source_replicas(servers, found.version),
+        source_replicas={} if found.problem else _query_source_replicas(servers, found.version, source_min_replicas),
         min_replicas=write_block.remove(servers.follower.execute_command("CONFIG", "GET", MIN_REPLICAS)[1]),
         maxmemory=info.get_int("maxmemory"),
         needed_bytes=source.estimate_memory(
@@ -99,12 +99,14 @@ def _is_configurable(servers: Servers, sentinel: topology.Node) -> bool:
     return False
 
 
-def _query_source_replicas(servers: Servers, version: str) -> dict[str, int | None]:
+def _query_source_replicas(servers: Servers, version: str, min_replicas: int | None) -> dict[str, int | None]:
     """Followers and snapshot downloads are omitted, because they cannot become the primary of the source's site."""
     primary = servers.source.info("replication")
     listed = [each.endpoint for each in primary.replicas if each.port > topology.FOLLOWER_PORT]
     valid = [each for each in listed if re.fullmatch(r"[\w.:-]{1,253} \d{1,5}", each, re.ASCII)]
     found: dict[str, int | None] = dict.fromkeys(valid[:MAX_SOURCE_REPLICAS])
+    if min_replicas is None:  # Whatever prevents the block on the source would apply to its successor too.
+        return found
     for endpoint in found.keys() - servers.spec.deployment.hosts.keys():
         with contextlib.suppress(*FAILURES), servers.connect_to_old_site(endpoint) as link:
             # Behind address translation, the endpoint may belong to an unrelated server.

@@ -97,8 +97,8 @@ def advise(spec: PromotionSpec, state: PromotionState) -> list[str]:
         old = _describe_rejection(spec, state.source_min_replicas)
     elif state.can_pause:
         old = (
-            f"{spec.source} stays paused for {steps.LONG_PAUSE_SECONDS // 60} minutes, or until CLIENT UNPAUSE or a "
-            f"failover. It then accepts the waiting writes, which are lost. Before that, {SHUTDOWN_ORDER}."
+            f"{spec.source} stays paused, so writes to it wait and are never acknowledged. Do not restart it, but "
+            f"{SHUTDOWN_ORDER}; or, to roll back, run CLIENT UNPAUSE on it."
         )
     elif state.source.problem:
         old = (
@@ -119,8 +119,7 @@ def advise_again(spec: PromotionSpec, view: topology.View, min_replicas: int) ->
         old = (
             f"{spec.source} may accept writes, which this deployment does not receive. Unless you have moved the "
             f"clients back, {SHUTDOWN_ORDER}. "
-            f"If the promotion paused it, the pause ends {steps.LONG_PAUSE_SECONDS // 60} "
-            "minutes after the promotion, or with CLIENT UNPAUSE."
+            "If the promotion paused it, only a restart or CLIENT UNPAUSE ends the pause."
         )
     primaries = [endpoint for endpoint, each in view.nodes.items() if each.is_primary]
     if len(primaries) != 1:

@@ -21,7 +21,8 @@ from .spec import Monitor, PromotionSpec, PromotionState
 CATCH_UP_SECONDS = 2
 # The first pause outlasts the wait for the follower, and ends soon after a killed run.
 SHORT_PAUSE_SECONDS = 5
-LONG_PAUSE_SECONDS = 3600
+# The last pause must never end by itself, because the source would then acknowledge the waiting writes.
+LONG_PAUSE_SECONDS = 50 * 365 * 86400
 REPLICAS_SECONDS = 10
 MIN_REPLICAS = write_block.DIRECTIVE
 STOPS_WRITES = Hazard(Effect.BLOCKS_WRITES, safeguard="This is the purpose of the operation, and a failure undoes it.")
@@ -73,7 +74,8 @@ class PauseWrites(PromotionStep):
     seconds: int
 
     def describe(self) -> str:
-        return f"pause writes on the external primary for up to {self.seconds} s"
+        duration = "until it is shut down" if self.seconds == LONG_PAUSE_SECONDS else f"for up to {self.seconds} s"
+        return f"pause writes on the external primary {duration}"
 
     def apply(self, target: Servers) -> None:
         target.source.call("CLIENT", "PAUSE", self.seconds * 1000, "WRITE")
@@ -81,7 +83,7 @@ class PauseWrites(PromotionStep):
 
 @dataclass(frozen=True)
 class RejectWrites(PromotionStep):
-    """Unlike a pause, this never expires, and does not make the source's Sentinels fail over."""
+    """Unlike a pause, this survives a restart, and does not make the source's Sentinels fail over."""
 
     code, hazard = "PROMOTION_REJECT_WRITES", STOPS_WRITES
     previous: int
@@ -160,6 +162,14 @@ class Promote(PromotionStep):
                 "PROMOTION_SOURCE_WRITABLE",
                 f"Cistern cannot stop the writes on {spec.source}, so writes after the promotion would be lost.",
                 "Allow its user CLIENT PAUSE (Redis 6.2 or later) and CONFIG, or stop all its writers first.",
+                name,
+            )
+        elif state.source_min_replicas is None and state.source_replicas:
+            yield Risk(
+                "PROMOTION_SOURCE_WRITABLE",
+                f"Cistern can only pause {spec.source}. Sentinels may then promote its replica at "
+                f"{min(state.source_replicas)}, and the writes that this replica accepts would be lost.",
+                "Allow its user CONFIG, or first stop the Sentinels and replicas of that server.",
                 name,
             )
         reference = {str(spec.source): state.source_clock}
