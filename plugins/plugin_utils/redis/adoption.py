@@ -439,6 +439,16 @@ def _check_paths_and_addresses(host: str, variables: TaskData, inspected: HostIn
 
     A client or the server's user may have chosen these values, and the first run uses them as root.
     """
+    foreign = {path for server in (inspected.instance, inspected.sentinel) if server for path in server.foreign_paths}
+    for name in ("redis_log_file", "redis_sentinel_log_file"):
+        # A relative path is in the data directory, which must not get the group and mode of a log directory.
+        if (path := variables.get(name)) and (path in foreign or not path.startswith("/")):
+            del variables[name]
+            problem = (
+                f"the log {path!r} has a relative path, or a directory that does not belong to the user redis, so the "
+                f"inventory omits {name}. The first run moves the log to /var/log/redis"
+            )
+            notes.append(Finding("ADOPT_NOT_EXPRESSED", problem, subject=host))
     directives = variables.get("redis_host_config", {})
     files = {name: value for name, value in directives.items() if _get_type(name) in FILE_TYPES}
     files |= {name: variables[name] for name in PATH_VARIABLES if name in variables}
@@ -454,20 +464,9 @@ def _check_paths_and_addresses(host: str, variables: TaskData, inspected: HostIn
                         subject=host,
                     )
                 )
-    foreign = {path for server in (inspected.instance, inspected.sentinel) if server for path in server.foreign_paths}
     paths = [(name, value) for name, value in files.items() if value.startswith("/")]
     for name, path in [*paths, *(("loadmodule", line) for line in directives.get("loadmodule", []))]:
-        if path in foreign and name.endswith("log_file"):
-            del variables[name]
-            notes.append(
-                Finding(
-                    "ADOPT_NOT_EXPRESSED",
-                    f"the directory of {path} does not belong to the user redis, so the inventory omits {name}. The "
-                    "first run moves the log to /var/log/redis",
-                    subject=host,
-                )
-            )
-        elif path in foreign:
+        if path in foreign:
             raise Refused(
                 Finding(
                     "ADOPT_PATH_NOT_OWNED",
@@ -477,7 +476,7 @@ def _check_paths_and_addresses(host: str, variables: TaskData, inspected: HostIn
                     subject=host,
                 )
             )
-        elif not USUAL_PATH.fullmatch(path):
+        if not USUAL_PATH.fullmatch(path):
             effect = " The first run gives its directory to redis:adm with mode 2750." * name.endswith("log_file")
             notes.append(
                 Finding(

@@ -102,6 +102,18 @@ def test_first_run_keeps_the_packaged_modules_as_they_are(network, arguments):
     workload.assert_content(server, expected)
 
 
+def test_adopts_a_server_with_an_aof_and_a_relative_log_file(network):
+    server = start_server(network)
+    server.config_file.write_text(f"{server.config_file.read_text()}\nlogfile redis.log\nappendonly yes\n")
+    server.service.restart()
+    expected, adopted = workload.write(server), adopt([server])
+    assert Message("ADOPT_NOT_EXPRESSED", "redis.log") in adopted.notes
+    assert adopted.hosts[server.name]["redis_host_config"]["maxmemory-policy"] == "noeviction"
+    manage(network, adopted, [server]).converge().configure("restart")
+    assert server.client().config_get("logfile")["logfile"].endswith("/var/log/redis/redis-server.log")
+    workload.assert_content(server, expected)
+
+
 def test_first_run_keeps_a_module_of_another_package_with_its_directives_and_acl_rules(network):
     server = start_server(network)
     path = tally_module.install(server.host, package="redis-tally")

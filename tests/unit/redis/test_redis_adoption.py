@@ -101,6 +101,8 @@ def test_keeps_the_package_hold():
             "/var/log/a.log",
         ),
         ({"instance": {"users": {"default": {"rules": ["on", "#hash", "~*", "+@all", "-flushall"]}}}}, "default"),
+        ({"instance": {"settings": {"logfile": "../redis.log"}}}, "../redis.log"),
+        ({"sentinel": {"settings": {"logfile": ["sentinel.log"]}}}, "sentinel.log"),
         (change_monitor(quorum="3"), "quorum"),
         (change_monitor(**{"notification-script": "/opt/page"}), "/opt/page"),
     ],
