@@ -3,5 +3,10 @@ changed:
   - >-
     After a failed Redis restore, a run or `redis_restart` no longer allows writes again. Finish the restore, or pass
     `-e cistern_confirm=reopen:<deployment>`.
+  - >-
+    `redis_promote` needs a confirmation if it can only pause the source and the source has replicas, to which Sentinels could fail over.
 fixed:
+  - A source that `redis_promote` can only pause stays paused. It used to acknowledge the waiting writes after an hour, and they were lost.
+  - "`FILE_NEEDED_AT_START` and `REDIS_DATA_INACCESSIBLE` name the owner and mode, and print the command that repairs a server's own files."
+  - A server or Sentinel with a relative `logfile` can be adopted. The first run moves its log to `/var/log/redis`.
   - A run repairs a `sentinel.conf` that lists a replica or another Sentinel twice, with which Sentinel does not start.

@@ -15,12 +15,14 @@ import shutil
 import stat
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field, replace
+from pathlib import PurePath
 from typing import Literal
 
 from . import files, fs, unit_paths
 from .certificate import Pair
 from .files import File, FileState
 from .findings import Finding
+from .quoting import quote_shell
 from .safety import HARMLESS, Risk, Step
 from .systemd import UnitState
 from .unit_paths import UnitPaths, is_within
@@ -131,11 +133,12 @@ def check_start(
         if need.path in wanted and _can_repair(need):
             result.repairs.append(RepairAccess(user, need, wanted[need.path]))
         elif not any(need.path.startswith(f"{each.need.path}/") for each in result.repairs):
+            attributes, remedy = advise_access(user, need)
             result.obstacles.append(
                 Finding(
                     "FILE_NEEDED_AT_START",
-                    f"{user} cannot {need.access} {need.path!r} ({reason})",
-                    "Run cistern.core.site. If the problem remains, restore that path with its owner and mode",
+                    f"{user} cannot {need.access} {need.path!r} ({reason}){attributes}",
+                    remedy,
                     values={"path": need.path},
                 )
             )
@@ -144,6 +147,45 @@ def check_start(
     for name, unit in (units or {}).items():
         result.obstacles.extend(_check_unit(name, unit.paths, [*pending, *(each.need.path for each in result.repairs)]))
     return result
+
+
+def advise_access(user: str, need: Need) -> tuple[str, str]:
+    """Return the owner and mode that keep `user` from a path, as the end of a sentence, and the remedy.
+
+    The user may have chosen the path, and can replace its parts with links. The remedy therefore changes owners only
+    below a directory of that user, and from a starting point whose parent the user cannot replace.
+    """
+    attributes = ""
+    remedy = f"Restore that path so that {user} can {need.access} it. cistern.core.site restores Cistern's own files"
+    with contextlib.suppress(OSError, ValueError, fs.UnsafePath):
+        path = PurePath(fs.realpath(need.path))
+        chain = [str(each) for each in (*reversed(path.parents), path)]
+        # A directory on the way may be the cause.
+        last = next((each for each in chain if _is_behind_closed_directory(user, each)), None)
+        chain = chain[: chain.index(last)] if last else chain
+        found = fs.stat(chain[-1])
+        owner, mode = fs.get_user_name(found.st_uid), stat.S_IMODE(found.st_mode)
+        is_directory = stat.S_ISDIR(found.st_mode)
+        attributes = f": {chain[-1]!r} has owner {owner}, mode {mode:04o}"
+        tops = [each for parent, each in zip(chain, chain[1:]) if fs.stat(parent).st_uid == fs.get_owner(user)[0]]
+        commands = []
+        if tops and owner != user and (is_directory or found.st_nlink == 1):
+            commands.append(quote_shell("chown", "-hR", f"{user}:", tops[0]))
+        wanted = (mode | (0o700 if is_directory else 0o600)) & ~need.forbidden_mode
+        if wanted != mode and (commands or owner == user):
+            commands.append(quote_shell("runuser", "-u", user, "--", "chmod", f"{wanted:04o}", chain[-1]))
+        if commands:
+            remedy = f"If that is the server's own file, run `{' && '.join(commands)}` as root"
+    return attributes, remedy
+
+
+def _is_behind_closed_directory(user: str, path: str) -> bool:
+    with fs.as_user(user):
+        try:
+            fs.stat(path)
+        except PermissionError:
+            return True
+    return False
 
 
 def _check_unit(name: str, paths: UnitPaths, pending: Collection[str]) -> Iterator[Finding]:

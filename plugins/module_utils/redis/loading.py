@@ -14,6 +14,7 @@ from dataclasses import dataclass, field, replace
 from ..host import fs, logs
 from ..host.findings import Finding
 from ..host.quoting import quote_shell
+from ..host.startup import Need, advise_access
 from . import aof, copies, data_files, flavors
 from .aof import Aof
 from .copies import Comparison, Verdict
@@ -73,8 +74,8 @@ def survey_files(settings: Settings, log: str = "", unit: str = "", limit: float
             return survey_files(settings, log, unit)
         cluster_config = _find_damaged_cluster_config(settings)
     except PermissionError as error:
-        problem = f"the user {flavors.USER} cannot use {error.filename}"
-        remedy = f"If that is the server's own file, make {flavors.USER} its owner again"
+        attributes, remedy = advise_access(flavors.USER, Need(error.filename))
+        problem = f"the user {flavors.USER} cannot use {error.filename}{attributes}"
         return Survey(
             Finding("REDIS_DATA_INACCESSIBLE", problem, remedy, values={"path": error.filename}), is_blocked=True
         )

@@ -2,6 +2,8 @@
 
 import os
 import pwd
+import re
+import subprocess
 
 import local_host
 import pytest
@@ -100,7 +102,8 @@ def test_repair_does_not_hand_over_a_file_of_root(instance, trick):
             (log.hardlink_to if trick == "hard link" else log.symlink_to)(secret)
             if log.is_symlink():
                 os.lchown(log, USER.pw_uid, USER.pw_gid)
-            assert instance.configure()["notes"] == [Message("FILE_NEEDED_AT_START", log)]
+            notes = instance.configure()["notes"]
+            assert notes == [Message("FILE_NEEDED_AT_START", log)] and "chown" not in str(notes)
             with raises(ModuleFailed, "FILE_NEEDED_AT_START", log):
                 restart(instance)
             assert instance.service.pid == pid
@@ -125,6 +128,22 @@ def test_refuses_to_restart_a_server_that_cannot_use_a_path(instance, pattern, m
     with pytest.raises((RuntimeError, redis.ResponseError)):
         instance.service.start()
         instance.call("SAVE")
+
+
+@pytest.mark.parametrize("is_running", [True, False], ids=["running", "stopped"])
+@pytest.mark.parametrize(("pattern", "mode"), [("*/*.incr.aof", 0o444), ("*/append*", 0o600), ("append*dir", 0o700)])
+def test_remedy_for_data_files_of_root_works_when_pasted(instance, pattern, mode, is_running):
+    instance.call("SET", "kept", 1)
+    if not is_running:
+        instance.service.stop()
+    for path in instance.data_directory.glob(pattern):
+        give_to_root(path, mode)
+    with pytest.raises(ModuleFailed, match=f"owner root, mode {mode:04o}") as refusal:
+        restart(instance) if is_running else instance.configure()
+    for command in re.findall("`(chown .*?)`", str(refusal.value)):
+        subprocess.run(command, shell=True, check=True)
+    restart(instance) if is_running else instance.configure()
+    assert instance.call("EXISTS", "kept")
 
 
 def test_refuses_a_setting_that_needs_a_restart_before_any_change(instance):

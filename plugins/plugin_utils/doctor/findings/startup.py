@@ -28,7 +28,7 @@ def check_next_start(case: Diagnosis, host: str, server: Instance | Sentinel | N
             "UNIT_MASKED": f"systemctl unmask {quote_shell_argument(server.unit)}",
             "UNIT_PATH_MISSING": f"systemctl cat {quote_shell_argument(server.unit)}",
         }.get(each.code) or f"namei --long {quote_shell_argument(path)}"
-        if "unit" in each.values:
+        if "unit" in each.values or (each.code == "FILE_NEEDED_AT_START" and not is_log):
             evidence["recovery"] = f"{each.remedy}."
         if is_log:
             text = f"{server.unit} cannot write its log, so its next start would fail."
