@@ -9,7 +9,6 @@ from ..host.findings import Finding, Severity
 from .spec import COMMAND_TIMEOUT_SECONDS, UnitsSpec
 
 NFT = "/usr/sbin/nft"
-OWN_FIREWALL = "Or restrict the port elsewhere and set cistern_firewall: false, or set redis_tls: required"
 
 
 def find_open_bus(spec: UnitsSpec) -> list[Finding]:
@@ -29,4 +28,6 @@ def find_open_bus(spec: UnitsSpec) -> list[Finding]:
         cause = f"the host has not loaded the nftables rules ({' '.join(done.stderr.splitlines()[:1])})"
         remedy = "Give the host CAP_NET_ADMIN and a kernel with nftables, and rerun"
     problem = f"any host that reaches the cluster bus can join and take over slots: {cause}"
-    return [Finding("CLUSTER_BUS_UNPROTECTED", problem, f"{remedy}. {OWN_FIREWALL}", severity=Severity.WARNING)]
+    return [
+        Finding("CLUSTER_BUS_UNPROTECTED", problem, f"{remedy}. Or set redis_tls: required", severity=Severity.WARNING)
+    ]

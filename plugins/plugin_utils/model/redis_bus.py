@@ -1,7 +1,7 @@
 """The options of systemd_units for the nftables table that admits only members to an instance's Cluster bus.
 
 Each instance has its own table, so it depends on no other deployment of its machine, and on no other play's variables.
-With cistern_firewall set to true, the firewall role protects the port instead.
+It does not depend on cistern_firewall either, so removing the firewall never opens the bus.
 """
 
 from __future__ import annotations
@@ -60,8 +60,6 @@ class Bus(RedisInstance):
 
     def describe_declared_rules(self) -> UnitsSpec:
         """Return the state that the inventory alone determines, which the inspection compares."""
-        if self.spec.firewall is not None:
-            return self.describe_removal()
         removed = self.check.leaving.instances if self._is_removal else {}
         replaced = [address for host, address in self.leaving_addresses.items() if host not in removed]
         declared = [source for sources in self.deployment.bus_sources.values() for source in sources]
@@ -100,8 +98,6 @@ class Bus(RedisInstance):
         A member that has found none, because it is down or outside --limit, keeps that of an earlier run.
         """
         spec = self.describe_declared_rules()
-        if spec.removals:
-            return spec
         results = self.results.collect(Register.REDIS_BUS_SOURCES, Sources)
         declared = self.deployment.bus_sources
         results = {host: each for host, each in results.items() if host in declared}

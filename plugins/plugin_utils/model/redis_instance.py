@@ -426,7 +426,7 @@ class RedisInstance(RedisHost):
         has_restarts = (self.has_rolling_restart_policy or self.has_failed_start) and bool(pending)
         settles = (has_restarts or has_changes) if self.mode.linked else has_restarts and self.host in pending
         may_synchronize = self.mode.replicated and own.role != "primary" and not self["ansible_check_mode"]
-        restricts_bus = is_active and bool(self.deployment.bus_sources or self.observed.needs_changes.get("bus"))
+        restricts_bus = is_active and self.mode.has_slots
         return Rollout(
             configures=is_active and differs,
             is_halted=not is_active,

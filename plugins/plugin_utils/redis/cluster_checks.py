@@ -58,15 +58,6 @@ def _find_risks(deployment: Deployment, spec: DeploymentSpec) -> Iterator[Findin
         )
     for warning in check_failure_timeout(first.get_integer("cluster-node-timeout")):
         yield warning.about(first.locate("cluster-node-timeout"))
-    ports = sorted({str(node.bus_port) for each, node in zip(spec.instances, nodes) if each.firewall is False})
-    # With TLS, joining requires a certificate from the CA (clusterAcceptHandler in src/cluster.c).
-    if ports and not deployment.has_tls_between_servers:
-        yield Finding(
-            "CLUSTER_BUS_UNPROTECTED",
-            f"the cluster bus has no authentication, so any host that can reach port {' or '.join(ports)} of a node "
-            "can join and take over slots",
-            "Remove cistern_firewall: false, or restrict the port yourself (docs/infrastructure/firewall.md)",
-        )
     if deployment.replicas == 0:
         machines = len({node.machine for node in nodes})
         yield Finding(

@@ -43,7 +43,7 @@ class Deployment(topology.Deployment):
     rebalance: bool = False
     leaving: list[Member] = field(default_factory=list)
     gone: list[str] = field(default_factory=list)
-    # {host: its source addresses in the inventory}, if a node restricts its bus without the firewall role.
+    # {host: its source addresses in the inventory}, in cluster mode.
     bus_sources: dict[str, list[str]] = field(default_factory=dict)
 
     @property
@@ -169,8 +169,7 @@ def _describe(spec: DeploymentSpec, level: str, clients: str) -> Deployment:
 def _list_bus_sources(spec: DeploymentSpec) -> dict[str, list[str]]:
     from .cluster_bus import list_declared_sources  # Only a cluster needs it.
 
-    is_needed = any(each.firewall is None for each in spec.instances)
-    return {each.name: list_declared_sources(each) for each in spec.instances if is_needed}
+    return {each.name: list_declared_sources(each) for each in spec.instances}
 
 
 def _describe_node(server: Instance | Sentinel, level: str) -> Node:

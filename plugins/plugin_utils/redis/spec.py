@@ -228,11 +228,6 @@ class Host:
         return self.variables.inventory.read(self.name, "redis", ("redis_",), LAYERS)
 
     @cached_property
-    def firewall(self) -> bool | None:
-        """cistern_firewall. If it is not set, only the Cluster bus is restricted."""
-        return self.variables.get_optional_boolean("cistern_firewall")
-
-    @cached_property
     def repository(self) -> repositories.Repository | None:
         """The APT repository, or None for the distribution's packages. Requires a valid inventory."""
         if self.package_source == "distribution":

@@ -14,7 +14,7 @@ argument_specs:
           - The rules cover only the ports in the inventory. After a port changes, the previous port is not filtered until the server closes it,
             so do not postpone that restart.
           - V(false) removes the rules. If it is not set, this role installs nothing, and a run refuses to change a machine that has its rules.
-          - If it is not set, the Redis role restricts a Cluster bus to the cluster's nodes. With V(false), it removes that restriction.
+          - Whatever its value, the Redis role restricts a Cluster bus to the cluster's nodes.
           - B(On change:) live. V(false) removes the rules. Deleting the variable is refused while a machine has rules.
         type: bool
       firewall_allow:
@@ -29,7 +29,7 @@ argument_specs:
       firewall_source_addresses:
         description:
           - Source IP addresses of this machine's outgoing connections. Set it if they differ from its addresses in the inventory or in DNS.
-          - A Cluster bus admits these addresses also if O(cistern_firewall) is not set.
+          - A Cluster bus admits these addresses whatever the value of O(cistern_firewall).
           - B(On change:) live. Removing the address of a connected client is refused, unless O(firewall_on_blocked_clients) is V(drop).
         type: list
         elements: str

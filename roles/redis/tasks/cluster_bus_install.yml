@@ -15,7 +15,7 @@
     that: __redis_bus_installed is not failed or lookup('cistern.core.spec', 'redis.bus').bus_table == ''
     fail_msg: >-
       [CLUSTER_BUS_UNPROTECTED] {{ inventory_hostname }} cannot install nftables, so any host that reaches the cluster bus could join and take over slots.
-      Correct APT's error above. Or restrict the port elsewhere and set cistern_firewall: false, or set redis_tls: required.
+      Correct APT's error above, or set redis_tls: required.
     quiet: true
 
 - name: Admit only the members to the Cluster bus after installing nftables

@@ -410,3 +410,11 @@ def test_backup_jobs_are_skipped_only_if_the_inspection_found_them_current(drift
     observed = {"facts": {}, "backup": drift}
     registers = {"a": {"__redis_check": check, "__redis_plan": plan, "__redis_observed": observed}}
     assert SPECS["backup"](resolve_checked(hosts, registers=registers)).is_needed == is_needed
+
+
+@pytest.mark.parametrize("firewall", [{}, {"cistern_firewall": False}, {"cistern_firewall": True}])
+def test_cluster_bus_is_restricted_with_any_value_of_cistern_firewall(firewall):
+    cluster = {"redis_mode": "cluster", "redis_cluster_replicas": 0, **firewall}
+    hosts = {name: {"ansible_host": f"192.0.2.{number}", **cluster} for number, name in enumerate("abc", 1)}
+    bus = SPECS["bus"](resolve_checked(hosts))
+    assert bus.bus_table and not bus.removals and "ip saddr 192.0.2.3" in str(bus.files)

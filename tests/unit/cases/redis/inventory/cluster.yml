@@ -397,7 +397,7 @@ rejects_redis_replace_outside_cluster_mode:
   errors:
     - [REDIS_REPLACE_NEEDS_CLUSTER, redis_cluster_replaces, redis_mode, cluster, cistern.core.redis_remove, '[c]']
 
-cluster_warns_of_an_open_bus_if_the_firewall_is_disabled:
+cluster_accepts_source_addresses_if_the_firewall_is_disabled:
   common: {redis_mode: cluster, redis_password: long.enough.for.all, redis_cluster_replicas: 0, cistern_firewall: false}
   hosts:
     a:
@@ -410,7 +410,6 @@ cluster_warns_of_an_open_bus_if_the_firewall_is_disabled:
       machine: 10.0.0.3
       says: {redis_address: 10.0.0.3}
   warnings:
-    - [CLUSTER_BUS_UNPROTECTED, cache, 16379, 'cistern_firewall: false', docs/infrastructure/firewall.md]
     - [CLUSTER_NO_REPLICAS]
 
 cluster_rejects_an_invalid_source_address:
