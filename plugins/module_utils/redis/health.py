@@ -23,6 +23,10 @@ UNBLOCK_REMEDY = (
     "A {operation} has blocked writes. If it is no longer running, repeat its command to resume it, or run "
     "cistern.core.redis{option} to abandon it and keep the current data."
 )
+DELETED_MEMBER_REMEDY = (
+    "If you deleted its host from the inventory, put it back, and remove it with cistern.core.redis_remove -e "
+    "cistern_target=<host>, after a switchover if it is the primary."
+)
 PAUSE_REMEDY = (
     "Writes seem to be paused. Unless a switchover, a backup or a shutdown is in progress, run CLIENT UNPAUSE, or "
     "FAILOVER ABORT if INFO replication shows a master_failover_state other than no-failover."
@@ -150,6 +154,9 @@ def check_primary(deployment: Deployment, seen: View) -> list[Finding]:
         reply = next((state.reply for state in seen.nodes.values() if state.reply), "")
         remedy = replies.suggest_remedy(reply) if reply else ""
         problem = f"no primary is available ({states})"
+        if unknown := {state.upstream for state in seen.nodes.values() if state.is_link_up} - {None, *hosts}:
+            problem += f", and the replicas follow {min(map(str, unknown))}, which is not in the inventory"
+            remedy = DELETED_MEMBER_REMEDY
         return [Finding("REDIS_PRIMARY_UNAVAILABLE", problem, remedy, values={"hosts": []})]
     if len(primaries) > 1:
         problem = f"more than one instance is a primary (split brain): {', '.join(primaries)}"

@@ -129,13 +129,13 @@ def _check_primary_placement(spec: ClusterSpec, state: ClusterState) -> Iterator
 
 def _describe_unknown_node(node: UnknownNode) -> Finding:
     unknown = f"the cluster node {':'.join(node.endpoint.rsplit(' ', 1))} is not in the inventory"
+    remedy = "Add its host to the inventory, then remove it with cistern.core.redis_remove -e cistern_target=<host>"
     if node.lost:
-        remedy = "Add its host to the inventory, then remove it with cistern.core.redis_remove -e cistern_target=<host>"
         return Finding("CLUSTER_UNKNOWN_NODE_DOWN", f"{unknown} and does not respond", remedy)
     return Finding(
         "CLUSTER_UNKNOWN_NODE",
         f"{unknown} and serves {slots.format_ranges(node.slots) if node.slots else 'no slots'}",
-        "Add its host to the inventory, or see docs/redis/cluster.md if you do not recognize it",
+        f"{remedy}. If you do not recognize it, see docs/redis/cluster.md",
     )
 
 

@@ -10,6 +10,7 @@ import dataclasses
 from collections.abc import Collection, Iterator
 
 from ...module_utils.host.findings import Finding
+from ...module_utils.redis.health import DELETED_MEMBER_REMEDY
 from ...module_utils.redis.instance.results import RolloutState
 from ...module_utils.redis.topology import Node, normalize_endpoint
 from ..common.validation import parse_integer_or_default
@@ -162,6 +163,7 @@ class _Rollout:
             yield Finding(
                 "SENTINEL_PRIMARY_NOT_IN_INVENTORY",
                 f"the Sentinels report that the primary of {monitor} is {min(elected)}, which is not in the inventory",
+                f"{DELETED_MEMBER_REMEDY} "
                 "If you changed the primary's address or port, undo that change, run cistern.core.redis_switchover -e "
                 f"cistern_target={self.name}, and repeat the change once the host is a replica. If the Sentinels use "
                 "this master name for unrelated Redis servers, set another redis_sentinel_master_name. If those "

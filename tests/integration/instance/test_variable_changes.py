@@ -87,3 +87,12 @@ def test_cluster_node_keeps_its_mode_port_and_data_directory(network):
 def test_sentinel_reports_its_listen_addresses(cache):
     sentinel = cache.sentinels[0]
     assert sentinel.address in sentinel.observe().bind
+
+
+def test_deleting_the_primary_from_the_inventory_leads_to_redis_remove(cache, network, monkeypatch):
+    advice = "cistern.core.redis_remove -e cistern_target="
+    monkeypatch.setattr(cache, "instances", cache.replicas)
+    assert Message("SENTINEL_PRIMARY_NOT_IN_INVENTORY", advice) in list_errors(cache)
+    pair = Deployment(network, 2, redis_mode="replication").converge()
+    del pair.instances[0]
+    assert pair.health().failures == [Message("REDIS_PRIMARY_UNAVAILABLE", advice)]

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping
 
 from ...host.findings import Finding
 from .. import replica_sync, topology
-from ..health import explain_retirement
+from ..health import DELETED_MEMBER_REMEDY, explain_retirement
 from ..info import Info
 from ..topology import Deployment
 from .results import InstanceHealth
@@ -95,7 +95,7 @@ def _find_unknown_replicas(deployment: Deployment, primary: topology.NodeState |
         Finding(
             "REDIS_REPLICA_NOT_IN_INVENTORY",
             f"the primary has a replica at {endpoint.replace(' ', ' port ')}, which is not in the inventory",
-            "Add its host to the inventory, or stop it: see docs/recovery/replace-machine.md",
+            f"{DELETED_MEMBER_REMEDY} If it is a replaced machine, stop it: see docs/recovery/replace-machine.md",
         ).as_warning()
         for endpoint in listening
         if endpoint not in deployment.hosts

@@ -63,7 +63,9 @@ def check(policy, path):
         print(f"[FIREWALL_WOULD_BLOCK_CLIENT] The new rules would block {address}, a client of port {port}.", end=" ")
     if found:
         print(
-            "Add the address to firewall_allow, add its host to the inventory, or set firewall_on_blocked_clients: drop"
+            "If you deleted a member from the inventory, put it back, and remove it with cistern.core.redis_remove or "
+            "cistern.core.citus_remove, with -e cistern_target=<host>. For a client, add the address to "
+            "firewall_allow, add its host to the inventory, or set firewall_on_blocked_clients: drop"
         )
     return bool(found)
 
