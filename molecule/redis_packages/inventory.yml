@@ -29,7 +29,7 @@ all:
             redis_instance: counters
             redis_port: 6380
             # A directive and a command of the packaged module.
-            redis_group_config: {appendonly: true, tally-limit: 5}
+            redis_group_config: {appendonly: true, maxmemory-policy: allkeys-lru, tally-limit: 5}
             redis_users: [{name: reader, rules: "~* +ping +tally.get", password: throw-away-of-the-reader}]
             redis_backup: "{{ counters_backup | default({}) }}"
           hosts:

@@ -20,7 +20,12 @@ all:
             cache2: {ansible_host: 10.213.44.12}
             cache4: {ansible_host: 10.213.44.14}
         queue:
-          vars: {redis_deployment: queue, redis_mode: replication, redis_instance: queue, redis_port: 6380, redis_group_config: {appendonly: true}}
+          vars:
+            redis_deployment: queue
+            redis_mode: replication
+            redis_instance: queue
+            redis_port: 6380
+            redis_group_config: {appendonly: true, maxmemory-policy: allkeys-lru}
           hosts:
             queue1: {ansible_host: 10.213.44.11}
             queue2: {ansible_host: 10.213.44.12}

@@ -51,7 +51,7 @@ all:
             redis_password: *special_characters
             redis_instance: media
             redis_port: 6380
-            redis_group_config: {appendonly: true, aof-timestamp-enabled: true, repl-diskless-sync-delay: 0}
+            redis_group_config: {appendonly: true, maxmemory-policy: allkeys-lru, aof-timestamp-enabled: true, repl-diskless-sync-delay: 0}
             redis_backup:
               repository: s3:http://10.213.6.21:5000/cistern/media
               password: throw-away-4-of-molecule

@@ -13,7 +13,7 @@ all:
         redis_deployment: cache
         redis_instance: cache
         redis_mode: sentinel
-        redis_group_config: {appendonly: true, repl-diskless-sync-delay: 0}
+        redis_group_config: {appendonly: true, maxmemory-policy: allkeys-lru, repl-diskless-sync-delay: 0}
         # The tests start the jobs.
         redis_backup: {repository: /srv/redis-backup, password: throw-away-3-of-molecule, schedule: yearly, verify: yearly}
       hosts:

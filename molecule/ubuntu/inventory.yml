@@ -26,7 +26,7 @@ all:
             node2: {ansible_host: 10.213.60.12}
             node3: {ansible_host: 10.213.60.13}
         sessions:
-          vars: {redis_deployment: sessions, redis_flavor: valkey, redis_group_config: {appendonly: true}}
+          vars: {redis_deployment: sessions, redis_flavor: valkey, redis_group_config: {appendonly: true, maxmemory-policy: allkeys-lru}}
           hosts:
             node4: {ansible_host: 10.213.60.14}
     monitoring:

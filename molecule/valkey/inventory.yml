@@ -35,7 +35,7 @@ all:
             redis_deployment: sessions
             redis_version: "8.1"
             redis_data_dir: /srv/valkey
-            redis_group_config: {appendonly: true, aof-timestamp-enabled: true, availability-zone: north}
+            redis_group_config: {appendonly: true, maxmemory-policy: allkeys-lru, aof-timestamp-enabled: true, availability-zone: north}
             redis_backup: {repository: /srv/backup/sessions, password: throw-away-4-of-molecule, schedule: yearly, verify: yearly}
           hosts:
             sessions1: {ansible_host: 10.213.42.21}

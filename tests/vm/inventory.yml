@@ -21,7 +21,7 @@ all:
           # The packaged sandbox forbids writes to this directory.
           redis_data_dir: /srv/redis
           # The backlog exceeds the kernel's default somaxconn.
-          redis_host_config: {appendonly: true, appendfsync: always, tcp-backlog: 8192}
+          redis_host_config: {appendonly: true, maxmemory-policy: allkeys-lru, appendfsync: always, tcp-backlog: 8192}
     monitoring:
       hosts:
         # Never started or contacted. The exporters must accept connections from its address.

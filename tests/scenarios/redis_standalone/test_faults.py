@@ -81,7 +81,7 @@ def test_waits_for_the_volume_of_the_data_directory(instance, playbook):
 
 def test_rebuilds_an_aof_whose_manifest_is_missing(instance, playbook):
     limit = ["--limit", instance.name]
-    durable = {"redis_host_config": {"appendonly": True}}
+    durable = {"redis_host_config": {"appendonly": True, "maxmemory-policy": "allkeys-lru"}}
     playbook.run(durable, limit)
     expected = replace_data(instance)
     instance.run(f"systemctl stop {instance.unit}; rm /var/lib/redis/appendonlydir/*.manifest")
@@ -131,7 +131,15 @@ def test_rerun_completes_a_config_change_killed_in_any_phase(all_instances, play
     """The integration tests interrupt the module after each step. This test kills the whole run, once per phase."""
     instance = all_instances["debian13"]
     selected, limit = {instance.name: instance}, ["--limit", instance.name]
-    change = {"redis_host_config": {"maxmemory": "80mb", "databases": 24, "appendonly": True, "maxclients": 12000}}
+    change = {
+        "redis_host_config": {
+            "maxmemory": "80mb",
+            "databases": 24,
+            "appendonly": True,
+            "maxmemory-policy": "allkeys-lru",
+            "maxclients": 12000,
+        }
+    }
     expected = replace_data(instance)
     pid = instance.pid()
     for has_reached_phase in (

@@ -6,7 +6,11 @@ from backups import Backups
 from doctor_run import run_doctor
 from messages import Message
 
-AS_REDIS = {"redis_flavor": "redis", "redis_version": "", "redis_group_config": {"appendonly": True}}
+AS_REDIS = {
+    "redis_flavor": "redis",
+    "redis_version": "",
+    "redis_group_config": {"appendonly": True, "maxmemory-policy": "allkeys-lru"},
+}
 
 
 @pytest.fixture(scope="module")
