@@ -23,6 +23,7 @@ from ....host.safety import refuse_unconfirmed_risks
 from ...backups import Backup
 from ...cluster import gate, slots
 from ...topology import Deployment
+from ...write_block import format_reopen_command
 from ..spec import RestoreSpec
 from .observe import ClusterRestoreState
 from .steps import (
@@ -54,8 +55,8 @@ def explain_why_host_skips_restore(deployment: Deployment, state: ClusterRestore
     if state.is_write_blocked:
         return Finding(
             "RESTORE_UNFINISHED_ON_OTHER_HOST",
-            "another host has an unfinished restore; if that host is lost, run cistern.core.redis_restart "
-            f"-e cistern_target={deployment.name} to allow writes again",
+            "another host has an unfinished restore; if that host is lost, run "
+            f"{format_reopen_command(deployment.name)} to allow writes again",
         )
     return None
 
