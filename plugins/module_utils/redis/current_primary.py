@@ -133,7 +133,7 @@ def _determine_primary_from_instances(deployment: Deployment, seen: View) -> Dec
             return Decision(promoted[0], True, Reason.PROMOTED)
         known = upstreams & set(seen.nodes)
         return Decision(known.pop() if len(known) == 1 else None, True, Reason.AWAITED_BY_REPLICAS)
-    with_keys = [endpoint for endpoint in primaries if nodes[endpoint].keys]
+    with_keys = [endpoint for endpoint in primaries if nodes[endpoint].keys or nodes[endpoint].is_loading]
     if len(with_keys) == 1:
         return Decision(with_keys[0], True, Reason.ONLY_ONE_WITH_KEYS)
     return Decision(deployment.initial, True, Reason.NEW_DEPLOYMENT)

@@ -11,8 +11,9 @@ import enum
 import typing
 from dataclasses import dataclass
 
+from ..host.formatting import format_size
 from ..host.safety import Risk
-from .data_files import DataFiles
+from .data_files import LOAD_LIMIT_BYTES, DataFiles
 from .topology import NodeState
 
 # A primary without replicas discards its replication ID after this time (the default of repl-backlog-ttl).
@@ -41,7 +42,7 @@ class KeyCount(typing.Protocol):
 class DataSet:
     keys: int = 0
     has_data: bool = False
-    # whether `keys` is a count rather than an estimate
+    # whether `keys` is a count rather than an estimate; an estimate of 0 means unknown
     exact: bool = True
     # keys that expired or were evicted since the data was loaded
     expired: int = 0
@@ -58,11 +59,19 @@ class DataSet:
     # for running servers
     uptime: int = 0
     restores_id: bool = False
+    # the bytes that the server uses, or used when it wrote the files; 0 if unknown
+    memory: int = 0
+
+    @property
+    def is_uncounted(self) -> bool:
+        """Whether the files may have any number of keys, as after an unknown record or without an RDB header."""
+        return not self.exact and not self.keys
 
     def __str__(self) -> str:
         if self.exact:
             return f"{self.keys} keys"
-        return f"about {self.keys} keys" if self.keys else "an unknown number of keys"
+        size = f" in {format_size(self.memory)} of memory" if self.memory > LOAD_LIMIT_BYTES else ""
+        return (f"about {self.keys} keys" if self.keys else "an unknown number of keys") + size
 
 
 class Newest(enum.Enum):
@@ -85,6 +94,7 @@ def build_from_server_state(state: NodeState) -> DataSet:
         age=state.age,
         uptime=state.uptime,
         restores_id=state.restores_id,
+        memory=state.memory,
     )
 
 
@@ -100,6 +110,7 @@ def build_from_data_files(files: DataFiles, origin: Origin) -> DataSet:
         age=files.age_seconds,
         origin=origin,
         is_aof=files.loads == "aof",
+        memory=files.memory_bytes,
     )
 
 
@@ -132,9 +143,20 @@ def has_less_than_half_the_keys(source: DataSet, copy: DataSet) -> bool:
 
     Expiry and eviction are not data loss, so the primary's expired and evicted keys are added to its count.
     """
-    if not source.exact and not source.keys:
-        return False
-    return copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
+    return not source.is_uncounted and copy.has_data and 2 * (source.keys + source.expired) < max(copy.keys, 1)
+
+
+def may_lack_most_keys(source: DataSet, copy: DataSet) -> bool:
+    """Like has_less_than_half_the_keys(), but also true if the copy's files are not known to be small enough.
+
+    An estimate covers only the first database, so large files are also compared by memory.
+    """
+    if has_less_than_half_the_keys(source, copy):
+        return True
+    if copy.exact or copy.memory <= LOAD_LIMIT_BYTES:
+        return copy.is_uncounted
+    has_mostly_expired = not copy.is_uncounted and source.expired >= max(source.keys, SIGNIFICANT_KEYS)
+    return 2 * source.memory < copy.memory and not has_mostly_expired
 
 
 def lacks_most_keys_of(server: KeyCount, peer: KeyCount) -> bool:
@@ -184,7 +206,9 @@ def determine_which_has_newer_data(primary: DataSet, replica: DataSet) -> Newest
             return Newest.REPLICA
         # Without a stop record, a power failure looks the same as a disk that was restored from a snapshot.
         may_be_restored = primary.origin == "unknown" and has_fewer_keys(replica, primary)
-        return Newest.UNCLEAR if may_be_restored or has_fewer_keys(primary, replica) else Newest.PRIMARY
+        may_be_smaller = primary.origin != "complete" if primary.is_uncounted else may_lack_most_keys(primary, replica)
+        is_unclear = may_be_restored or may_be_smaller or has_fewer_keys(primary, replica)
+        return Newest.UNCLEAR if is_unclear else Newest.PRIMARY
     was_linked_at_last_write = replica.age <= (primary.age or 0) + 1
     # After a process crash, the AOF also contains the acknowledged writes that had not reached the replica.
     has_shrunk = has_less_than_half_the_keys(primary, replica) and replica.keys >= SIGNIFICANT_KEYS

@@ -102,6 +102,8 @@ class NodeState:
     is_loading: bool = False
     offset: int = 0
     keys: int = 0
+    # used_memory in bytes
+    memory: int = 0
     # See DataSet in data_sets.py.
     replication_id: str | None = None
     previous_id: str | None = None

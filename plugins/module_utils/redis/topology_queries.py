@@ -73,6 +73,7 @@ def parse_node_state(info: Info) -> NodeState:
         is_loading=info.is_loading,
         offset=info.get_int("master_repl_offset" if info.is_primary else "slave_repl_offset"),
         keys=info.keys,
+        memory=info.get_int("used_memory", 0),
         replication_id=info.fields.get("master_replid"),
         previous_id=info.fields.get("master_replid2"),
         fork_offset=info.get_int("second_repl_offset", -1),

@@ -481,7 +481,9 @@ class Backup(RedisInstance):
             if (result := self.results.get(Register.REDIS_RESTORED, RestoreResult, host))
         }
         intact = (each for each in listing.merge_backup_listings(listings) if not each.shrunk)
-        return next((backups.Baseline(id=each.original_id, keys=each.keys or 0) for each in intact), None)
+        return next(
+            (backups.Baseline(id=each.original_id, keys=each.keys) for each in intact if each.keys is not None), None
+        )
 
     def format_backup_list(self) -> list[str]:
         """Return one output line for each Redis backup that is available to restore."""

@@ -1,7 +1,7 @@
 """Observing and copying the data files that a real server wrote."""
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.redis import data_files
+from ansible_collections.cistern.core.plugins.module_utils.redis import data_files, data_sets
 from local_redis import start_replica, start_server
 from messages import Message
 from waiting import wait_for
@@ -41,7 +41,8 @@ def test_safety_copy_of_data_files_is_unaffected_by_later_writes(network, direct
     assert (kept.exact, kept.keys, kept.databases) == (True, 4, [0, 3])
 
 
-@pytest.mark.parametrize("content", [b"garbage", b"REDIS0010\xfa\x81" + b"\xff" * 8, b"REDIS0010"])
-def test_corrupt_rdb_file_counts_as_existing_data(tmp_path, content):
+@pytest.mark.parametrize("content", [b"garbage", b"REDIS0010\xfa\x81" + b"\xff" * 8, b"REDIS0010", b"REDIS0014\xf2\0"])
+def test_rdb_file_with_an_unknown_record_may_have_any_number_of_keys(tmp_path, content):
     (tmp_path / "dump.rdb").write_bytes(content)
-    assert data_files.inspect_rdb_and_aof_files({"dir": str(tmp_path)}).has_data
+    data = data_sets.build_from_data_files(data_files.inspect_rdb_and_aof_files({"dir": str(tmp_path)}), "complete")
+    assert data_sets.may_lack_most_keys(data_sets.DataSet(1000, True), data)

@@ -76,3 +76,18 @@ def test_complete_aof_is_trusted_unless_it_lacks_many_keys(keys, expected):
 @pytest.mark.parametrize(("other", "expected"), [(replace(COPY, offset=101, age=None), "other"), (UNRELATED, "linked")])
 def test_restarted_replica_is_newest_only_if_its_offset_proves_it(other, expected):
     assert data_sets.select_replica_with_newest_data({"linked": COPY, "other": other}) == expected
+
+
+@pytest.mark.parametrize(
+    ("primary_keys", "origin", "replica_keys", "expected"),
+    [
+        (3, "complete", None, Newest.UNCLEAR),
+        (3, "replaced", None, Newest.UNCLEAR),
+        (None, "unknown", 500, Newest.UNCLEAR),
+        (None, "unknown", None, Newest.UNCLEAR),
+        (None, "complete", None, Newest.PRIMARY),
+    ],
+)
+def test_uncounted_files_are_not_taken_for_empty(primary_keys, origin, replica_keys, expected):
+    primary, replica = (DataSet(keys or 0, True, bool(keys), origin=origin) for keys in (primary_keys, replica_keys))
+    assert data_sets.determine_which_has_newer_data(primary, replica) is expected

@@ -209,6 +209,8 @@ class Server:
     def execute_command(self, *words):
         if words == ("CONFIG", "GET", "save"):
             return ["save", self.world.have.settings.get("save", "")]
+        if words == ("CONFIG", "GET", "databases"):
+            return [words[2], self.world.have.settings.get("databases", "16") if self.name == "redis3" else "16"]
         if words == ("CONFIG", "GET", "repl-diskless-load"):
             return [words[2], "swapdb" if self.name == "redis3" else "disabled"]
         if words == ("CONFIG", "GET", "repl-diskless-sync-max-replicas"):

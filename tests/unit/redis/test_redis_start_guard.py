@@ -48,7 +48,17 @@ UNELECTABLE = follower(NEWER, has_voters=False)
 CLEAN = replace(RDB, origin="complete")
 FOLLOWS_C = Peer("b", AOF, follows_named=True)
 PATIENT = {"is_overdue": True, "may_wait_longer": True, "timeout": 600}
+UNCOUNTED = replace(RDB, keys=0, exact=False)
+# The header has the count of a small first database.
+LARGE = replace(UNCOUNTED, keys=3, memory=1 << 30)
 CASES = {
+    "uncounted replica": (case(UNCOUNTED, primary(3), is_replica=True), "BLOCK"),
+    "uncounted replica is behind": (case(UNCOUNTED, SUCCESSOR, is_replica=True), "JOIN b"),
+    "uncounted previous primary": (case(UNCOUNTED, primary(3, fork_offset=1), is_cluster=True), "BLOCK"),
+    "primary has only the first database": (case(LARGE, primary(3, memory=1 << 20), is_replica=True), "BLOCK"),
+    "primary is as large": (case(replace(LARGE, keys=0), primary(3, memory=1 << 29), is_replica=True), "JOIN b"),
+    "large cache has expired": (case(LARGE, primary(3, expired=490), is_replica=True), "JOIN b"),
+    "second primary is loading": (case(CLEAN, replace(primary(0), is_loading=True)), "WAIT_FOR_LOAD"),
     "current files": (case(NEWER, follower(RDB)), "START"),
     "newest of two replicas": (case(EMPTY, follower(RDB), follower(NEWER, "c")), "RECOVER c"),
     "deletions are newer data": (case(RDB, follower(replace(NEWER, keys=1))), "RECOVER b"),

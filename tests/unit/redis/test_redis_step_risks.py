@@ -213,6 +213,9 @@ REMOVALS = {
     "write was lost in a failover": ({"primary": replace(PROMOTED, fork_offset=100)}, LAST_COPY),
     "stopped, as many keys": (STORED | {"primary": replace(PRIMARY, keys=1)}, []),
     "stopped, empty primary": (STORED | {"primary": replace(PRIMARY, keys=0)}, LAST_COPY),
+    "stopped, not counted": (STORED | {"stored": DataFiles(has_data=True, exact=False)}, LAST_COPY),
+    "loading": ({"server": NodeState(keys=1, is_loading=True, replication_id="z")}, LAST_COPY),
+    "does not respond": ({"server": None, "stored": DataFiles(), "unit": UnitState(active="active")}, LAST_COPY),
     "no data": ({"server": NodeState(), "primary": DOWN}, []),
     "primary is down": ({"primary": DOWN}, LAST_COPY),
     "primary leaves": (
@@ -227,7 +230,7 @@ REMOVALS = {
 @pytest.mark.parametrize(("observed", "codes"), REMOVALS.values(), ids=REMOVALS)
 def test_removal_that_loses_data_or_blocks_writes_is_confirmed_with_the_host(observed, codes):
     spec = RemovalSpec("redis-server.service", host="cache2", deployment=DEPLOYMENT)
-    state = RemovalState(UnitState(), **{"server": LINKED, "primary": PRIMARY, **observed})
+    state = RemovalState(**{"unit": UnitState(), "server": LINKED, "primary": PRIMARY, **observed})
     risks = list(StopUnit(spec.unit).find_risks(spec, state))
     assert summarize(risks) == [(code, "cache2") for code in codes]
     assert all("cache2" in each.loss for each in risks)

@@ -121,6 +121,7 @@ def test_topology_discovery_from_a_non_member_host_queries_every_redis_server_an
 def test_node_state_has_defaults_for_missing_info_fields():
     info = Info({"role": "master", "master_repl_offset": "9", "redis_version": "7.0.15", "run_id": "abc"})
     assert dataclasses.asdict(topology_queries.parse_node_state(info)) == {
+        "memory": 0,
         "min_replicas": 0,
         "work": None,
         "source": None,
@@ -173,6 +174,7 @@ def test_node_state_of_a_replica_has_its_primary_and_offset():
         "dbsize": 99,
     }
     assert dataclasses.asdict(topology_queries.parse_node_state(Info.from_parsed(info))) == {
+        "memory": 0,
         "min_replicas": 0,
         "work": dataclasses.asdict(Info.from_parsed(info).sync_work),
         "age": 0,

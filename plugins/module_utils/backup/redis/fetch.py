@@ -55,7 +55,7 @@ def main(job: Job) -> FetchResult:
             f"downloaded and verified backup {found.original_id} from {timestamp}: {manifest.keys} keys",
         ),
         snapshot=found,
-        databases=file.databases,
+        databases=file.databases or ([*manifest.keyspace.after] if file.keys else []),
         keys=manifest.keys,
         redis=manifest.redis,
         memory=_estimate_data_memory(manifest),

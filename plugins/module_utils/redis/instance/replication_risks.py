@@ -99,9 +99,9 @@ def _find_risks_of_starting_replica(spec: InstanceSpec, state: InstanceState, pr
         return
     has_diverged = data_sets.has_diverged(source, own)
     if data_sets.has_restarted_since_copy_was_made(source, own):
-        has_lost_keys = data_sets.has_fewer_keys(source, own)
+        has_lost_keys = data_sets.has_fewer_keys(source, own) or data_sets.may_lack_most_keys(source, own)
     else:
-        has_lost_keys = data_sets.has_less_than_half_the_keys(source, own) and (has_diverged or not source.keys)
+        has_lost_keys = data_sets.may_lack_most_keys(source, own) and (has_diverged or not source.keys)
     if has_lost_keys or (not is_managed and (not was_replica or has_diverged)):
         yield _build_data_overwrite_risk(spec, state, primary)
 

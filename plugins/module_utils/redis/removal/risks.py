@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ...host.safety import Risk
 from .. import data_files, data_sets
@@ -27,21 +28,27 @@ def find_risks_of_removal(spec: RemovalSpec, state: RemovalState) -> Iterator[Ri
 def describe_data_missing_on_primary(state: RemovalState) -> str:
     """If the instance has data that its primary lacks, return the amount on the instance, such as "120 keys"."""
     server, stored, primary = state.server, state.stored, state.primary
-    if primary and server and (server.keys or server.is_loading):
-        return "" if _is_data_on_primary(primary, server) else f"{server.keys} keys"
-    if primary and stored and stored.has_data:
-        return "" if _is_data_on_primary(primary, stored) else data_files.describe_data_size(stored)
-    return ""
+    if not primary:
+        return ""
+    if server:
+        data = data_sets.build_from_server_state(server)
+        data = replace(data, keys=0, has_data=True, exact=False, memory=0) if server.is_loading else data
+    elif stored and state.is_running:
+        return "an unknown number of keys (it does not respond)"
+    else:
+        data = data_sets.build_from_data_files(stored or data_files.DataFiles(), "unknown")
+    return str(data) if data.has_data and not _is_data_on_primary(primary, data) else ""
 
 
-def _is_data_on_primary(primary: NodeState, data: NodeState | data_files.DataFiles) -> bool:
+def _is_data_on_primary(primary: NodeState, data: data_sets.DataSet) -> bool:
     """Whether the primary already has an instance's data. Unrelated or diverged histories are compared by key count."""
     if not primary.is_reachable:
         return False
     is_inherited = data.replication_id == primary.previous_id and data.offset < primary.fork_offset
     if data.replication_id == primary.replication_id or is_inherited:
         return not data_sets.lacks_most_keys_of(primary, data)
-    return primary.keys >= max(1, data.keys)
+    may_lack_keys = data_sets.may_lack_most_keys(data_sets.build_from_server_state(primary), data)
+    return primary.keys >= max(1, data.keys) and not may_lack_keys
 
 
 def _find_risk_of_removing_last_copy(spec: RemovalSpec, deployment: Deployment, state: RemovalState) -> Iterator[Risk]:
@@ -59,7 +66,7 @@ def _find_risk_of_removing_last_copy(spec: RemovalSpec, deployment: Deployment, 
             spec.host or deployment.name,
         )
     else:
-        others = f"its primary has only {primary.keys} keys" if primary.is_reachable else "no primary responds"
+        others = f"its primary has {primary.keys} keys" if primary.is_reachable else "no primary responds"
         yield Risk(
             "REDIS_REMOVAL_LAST_COPY",
             f"{spec.host or spec.unit} may hold data that no other instance of the deployment {deployment.name} has. "

@@ -56,7 +56,7 @@ def validate_backup_fits_server(settings: Mapping[str, str], memory: int, databa
         raise Refused(
             Finding(
                 "RESTORE_TOO_FEW_DATABASES",
-                f"the backup has keys in database {databases - 1}, but the server has only {available} databases and "
+                f"the backup has keys in database {databases - 1}, but an instance has only {available} databases and "
                 "would exit while loading the backup; raise the setting `databases` first",
             )
         )

@@ -70,7 +70,12 @@ class FetchBackup(RestoreStep):
 
 
 def _require_fit(run: Run, found: FetchResult) -> None:
-    risks.validate_backup_fits_server(run.state.settings, found.memory, max(found.databases, default=0) + 1)
+    settings, needed = run.state.settings, max(found.databases, default=0) + 1
+    if needed > 1:
+        # A replica with too few databases would exit too.
+        counts = [run.get_client(each).execute_command("CONFIG", "GET", "databases")[1] for each in run.hosts]
+        settings = {**settings, "databases": min(counts, key=int)}
+    risks.validate_backup_fits_server(settings, found.memory, needed)
 
 
 def _serve_backup(run: Run, found: FetchResult) -> None:

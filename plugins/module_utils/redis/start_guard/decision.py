@@ -154,8 +154,8 @@ def _decide_whether_to_replicate_primary(situation: Situation, primary: Peer) ->
         data_sets.has_restarted_since_copy_was_made(primary.data, own)
         and not data_sets.source_has_all_writes_of_copy(primary.data, own)
     )
-    if is_suspect and data_sets.has_less_than_half_the_keys(primary.data, own) and situation.request != state.CONFIRMED:
-        reason = f"The primary {primary.host} has {primary.data}, and would overwrite the {own} on this host."
+    if is_suspect and data_sets.may_lack_most_keys(primary.data, own) and situation.request != state.CONFIRMED:
+        reason = f"The primary {primary.host} has {primary.data}, and would overwrite the files on this host ({own})."
         return Decision(Action.BLOCK, reason=reason)
     return Decision(Action.JOIN, primary.host)
 
@@ -169,7 +169,8 @@ def _decide_whether_primary_may_start(situation: Situation) -> Decision:
         # A failover preceded the power failure. Otherwise both primaries would wait for each other.
         return Decision(Action.JOIN, situation.named_primary)
     loading = [peer for peer in situation.peers if peer.is_loading]
-    if loading and situation.data.origin != "complete":
+    may_have_rival = not situation.is_cluster and any(peer.is_primary for peer in loading)
+    if loading and (situation.data.origin != "complete" or may_have_rival):
         return _decide_to_wait_for_loading_peer(loading[0])
     if decision := _decide_whether_to_wait_for_replicas(situation, followers):
         return decision
