@@ -292,11 +292,11 @@ class RedisHost(Model):
 
     @property
     def apt_files(self) -> list[FileTemplate]:
-        """The APT version pin, and the removal of an unused repository. apt_candidates supplies a used one's files."""
+        """The APT preferences, and the removal of an unused repository. apt_candidates supplies a used one's files."""
         pin = build_file_spec(
             "/etc/apt/preferences.d/cistern-redis.pref",
             template="etc/apt/preferences.d/redis.pref.j2",
-            absent=self.spec.version == "",
+            absent=self.spec.version == "" and not self.repository,
         )
         unused = () if self.repository else (APT_SOURCES, APT_KEY)
         return [pin, *(build_file_spec(path, absent=True) for path in unused)]
