@@ -83,9 +83,11 @@ class Newest(enum.Enum):
 
 def build_from_server_state(state: NodeState) -> DataSet:
     """Return a DataSet (key count and replication position) for the observed state of a running server."""
+    is_reading_files = state.is_loading and not state.is_syncing
     return DataSet(
-        keys=state.keys,
-        has_data=bool(state.keys),
+        keys=0 if is_reading_files else state.keys,
+        has_data=bool(state.keys) or is_reading_files,
+        exact=not is_reading_files,
         expired=state.expired,
         replication_id=state.replication_id,
         offset=state.offset,
@@ -94,7 +96,7 @@ def build_from_server_state(state: NodeState) -> DataSet:
         age=state.age,
         uptime=state.uptime,
         restores_id=state.restores_id,
-        memory=state.memory,
+        memory=0 if is_reading_files else state.memory,
     )
 
 

@@ -177,14 +177,14 @@ class FollowSource(InstanceStep):
         """Offsets cannot show this, because pings and Sentinel's hellos advance them after the last write."""
         found = self.found.data
         is_successor = found.fork_offset >= 0 and found.previous_id in (data.replication_id, data.previous_id)
-        return is_successor and not data_sets.has_less_than_half_the_keys(found, data)
+        return is_successor and not data_sets.may_lack_most_keys(found, data)
 
     def _overwrites(self, data: data_sets.DataSet) -> bool:
         # The members are queried after the source, so a member with the same history may seem to be ahead.
         is_copy = data.replication_id is not None and data.replication_id == self.found.data.replication_id
         if is_copy or data_sets.source_has_all_writes_of_copy(self.found.data, data):
             return False
-        return self.is_new or (not self.found.problem and data_sets.has_less_than_half_the_keys(self.found.data, data))
+        return self.is_new or (not self.found.problem and data_sets.may_lack_most_keys(self.found.data, data))
 
     def apply(self, target: Instance) -> None:
         target.link.client = target.client

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator
-from dataclasses import replace
 
 from ...host.safety import Risk
 from .. import data_files, data_sets
@@ -32,7 +31,6 @@ def describe_data_missing_on_primary(state: RemovalState) -> str:
         return ""
     if server:
         data = data_sets.build_from_server_state(server)
-        data = replace(data, keys=0, has_data=True, exact=False, memory=0) if server.is_loading else data
     elif stored and state.is_running:
         return "an unknown number of keys (it does not respond)"
     else:

@@ -114,6 +114,9 @@ def _require_usable_target(spec: RestoreSpec, state: RestoreState) -> None:
     if not state.settings:
         problem = f"the instance on this host is unreachable ({state.view.nodes[spec.me].error}); start it first"
         raise Refused(Finding("RESTORE_INSTANCE_UNREACHABLE", problem))
+    if (own := state.view.nodes[spec.me]).is_loading and not own.is_syncing:
+        problem = "the instance on this host is loading its data, which cannot be saved for a rollback yet"
+        raise Refused(Finding("RESTORE_INSTANCE_LOADING", problem, "Rerun when it has finished"))
     if state.journal is None:
         _require_healthy_deployment(spec.deployment, state)
 

@@ -54,6 +54,10 @@ refuses_to_resume_while_server_is_down:
     journal: {snapshot: 3810fb4c, rollback_backup: 4e00c3e7}
   refused: [RESTORE_INSTANCE_UNREACHABLE, nothing answers]
 
+refuses_while_the_primary_is_loading:
+  have: {nodes: {r1: {is_loading: true}}}
+  refused: [RESTORE_INSTANCE_LOADING]
+
 refuses_unreachable_sentinel:
   have: {sentinels: {s2: {is_reachable: false, error: no route, primary: null}}, down_after: {s2: null}}
   refused: [RESTORE_SENTINEL_UNREACHABLE, redis2, no route]
