@@ -82,7 +82,10 @@ def _find_newer_replicas(spec: PromotionSpec, state: PromotionState) -> Iterator
     hosts = spec.deployment.hosts
     for endpoint, each in state.view.nodes.items():
         is_newer = each.offset > node.offset if each.replication_id == node.replication_id else each.keys > node.keys
-        if each.is_replica and not each.is_link_up and is_newer:
+        if each.is_replica and each.is_loading and not each.is_syncing:
+            problem = f"{hosts[endpoint]} is loading its data, which may be newer than that of {hosts[state.follower]}"
+            yield Finding("PROMOTION_REPLICA_NEWER", problem, "Rerun when it has finished")
+        elif each.is_replica and not each.is_link_up and is_newer:
             yield Finding(
                 "PROMOTION_REPLICA_NEWER",
                 f"{hosts[endpoint]} ({each.keys} keys) has newer data than {hosts[state.follower]} ({node.keys} keys)",
