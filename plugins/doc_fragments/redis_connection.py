@@ -22,6 +22,7 @@ options:
       rules: {description: "Permissions, in C(ACL SETUSER) syntax.", type: str, required: true}
       path: {description: Password file of a local service. The module generates it., type: path, default: ''}
       digests: {description: SHA-256 password hashes of a user without C(path)., type: list, elements: str, default: []}
+      previous: {description: The hash of C(previous_password)., type: str, default: ''}
       rules_by_series: {description: Rules for older Redis series such as C(6.0)., type: dict, default: {}}
       optional_commands: {description: Commands to grant where they exist., type: list, elements: str, default: []}
 """

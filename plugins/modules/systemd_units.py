@@ -100,6 +100,7 @@ options:
       - A proxy whose new configuration must reach the servers as well as the running one, before O(files) are written.
       - Check mode skips this test, because the servers have not changed.
     type: dict
+  proxy_listeners: {description: A proxy whose ports in use close only with a confirmation., type: dict}
   requires_packages:
     description: Whether to do nothing until all O(packages) are installed.
     type: bool

@@ -21,18 +21,18 @@ MEMBERS = {
         "deletions-refused": ["redis_bind-deleted-refused", "cistern_firewall-deleted-refused"],
     },
     SENTINEL: {
-        "live": ["redis_sentinel_quorum", "redis_sentinel_password", "redis_sentinel_admin_password"],
+        "live": ["redis_sentinel_quorum", "redis_sentinel_admin_password"],
         # Not in `live`, whose rows would update the proxy for other reasons.
-        "passwords": ["redis_password", "redis_users"],
+        "passwords": ["redis_users"],
         "sentinel-restart": [
             "redis_sentinel_port-sentinel-restart",
             "redis_sentinel_anonymous_discovery-sentinel-restart",
         ],
         "restart": ["redis_proxy_listeners-restart", "redis_proxy_bind-restart"],
     },
-    CLUSTER: {"live": ["redis_password"]},
+    CLUSTER: {},
     CITUS: {
-        "live": ["citus_password", "citus_pgbouncer"],
+        "live": ["citus_pgbouncer"],
         # The second row begins after the workers have joined.
         "scale-out": ["citus_node_state", "citus_postgres_uid"],
         "restart": ["citus_proxy_port-restart", "citus_backup-deleted-restart"],

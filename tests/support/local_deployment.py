@@ -13,6 +13,7 @@ addresses and temporary directories are among them.
 """
 
 import functools
+import gc
 from unittest import mock
 
 import local_role
@@ -209,6 +210,7 @@ class Deployment:
 
     def observe(self):
         """Return {host: RedisObservation}."""
+        gc.collect()  # On a real host, a module's connections end with its process.
         reports = {name: {} for name in self.hostvars}
         for server in self.instances + self.sentinels:
             reports[server.name][server.kind] = server.observe()
@@ -222,7 +224,9 @@ class Deployment:
             name: records.dump({"__redis_check": result, "__redis_observed": observed})
             for name, observed in self.observe().items()
         }
-        second = Check(self.build_inventory(registers), Request(machines=True, operation=operation, excluded=excluded))
+        confirmed = self.instances[0].arguments()["confirm"]
+        request = Request(machines=True, operation=operation, excluded=excluded, confirmed=confirmed)
+        second = Check(self.build_inventory(registers), request)
         if errors := [each for each in second.find_problems() if each.is_critical and each not in tolerated]:
             raise ModuleFailed({"msg": "\n".join(map(str, errors)), "errors": errors})
         return second.build_result()

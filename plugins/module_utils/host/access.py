@@ -10,12 +10,16 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
 from .endpoint import Endpoint, has_address_overlap
+from .errors import Refused
 from .findings import Finding
 from .quoting import escape_unprintable
 from .safety import Risk, list_unconfirmed
 
 CODES = ("ACCESS_PASSWORD_REVOKED", "ACCESS_IN_USE")
 MAX_LISTED = 5
+# After the applications' restart, a rotation waits until no old connection has closed for this long. It exceeds a
+# graceful shutdown, and the idle timeout of PgBouncer's server connections.
+CLOSING_SECONDS = 45
 
 
 @dataclass(frozen=True)
@@ -65,7 +69,7 @@ def _assess(revocations: Mapping[str, Iterable[Revocation]], target: str) -> Ite
             f"Is this the right vault for {target}? The inventory lacks the working password of "
             f"{format_names(each.change for _host, each in passwords)} on "
             f"{format_names(host for host, _each in passwords)}, so this run would lock out its clients.",
-            " ".join(dict.fromkeys(each.alternative for _host, each in passwords)),
+            " ".join(dict.fromkeys(["If it is not, use the right one.", *(each.alternative for _, each in passwords)])),
             target,
         )
     others = [(host, each) for host, each in found if not each.is_password]
@@ -74,6 +78,20 @@ def _assess(revocations: Mapping[str, Iterable[Revocation]], target: str) -> Ite
         clients = format_names(client for _host, each in same for client in each.clients)
         loss = f"On {format_names(host for host, _each in same)}, this run would {escape_unprintable(change)}."
         yield Risk("ACCESS_IN_USE", f"{loss} Connected clients: {clients}." if clients else loss, alternative, target)
+
+
+def refuse_early_revocation(clients: Collection[str], target: str, confirmed: Iterable[str]) -> None:
+    """Raise Refused if `clients` depend on a password that a rotation is about to revoke, unless it is confirmed."""
+    risk = Risk(
+        "ACCESS_OLD_PASSWORD_IN_USE",
+        f"The rotation is unfinished, because these clients still depend on an old password: {format_names(clients)}. "
+        "The old and the new passwords both work.",
+        "Restart these clients with the new password, and repeat the command. If you set app_env_restart, a rotation "
+        "restarts the applications itself.",
+        target,
+    )
+    if clients and (errors := list_unconfirmed([risk], confirmed)):
+        raise Refused(*errors)
 
 
 def format_names(names: Iterable[str]) -> str:

@@ -46,6 +46,8 @@ OWN_USERS = (
 MAX_LISTED_USERS = 50
 # In redis.conf, the names that redis_users had in the last run follow this text. CONFIG REWRITE keeps comments.
 DECLARED_COMMENT = "# Users from redis_users, which a run removes once their entries are deleted:"
+# A tag of each previous_password of the last run follows this text.
+PREVIOUS_COMMENT = "# Entries of previous_password, which a run revokes once they are deleted:"
 # The rules that give a user every key, channel and command. `default` needs them even while it is disabled: Redis 7.0
 # and later replay the AOF as that user, and skip the denied commands of a transaction (execCommand in src/multi.c).
 FULL_RULES = ("~*", "&*", "+@all")
@@ -69,6 +71,8 @@ class User:
     path: FilePath = ""
     # For other users, only the SHA-256 hashes of the passwords are known.
     digests: list[Secret] = field(default_factory=list)
+    # The one of `digests` that belongs to previous_password.
+    previous: Secret = ""
     # {series such as "6.0", or major version such as "8": the rules that replace `rules` there}
     rules_by_series: dict[str, str] = field(default_factory=dict)
     # Granted only if the server has them, because a rule with an unknown command prevents its start.
@@ -166,20 +170,33 @@ def list_managed_users(names: Iterable[str], users: Iterable[User], former: Coll
     return sorted((removable | {user.name for user in users}) - {DEFAULT})
 
 
-def format_declared_comment(users: Iterable[User]) -> str:
-    """Return the line of redis.conf that records the users from redis_users, or "" if there are none."""
-    names = sorted(user.name for user in users if not user.name.startswith(PREFIX))
-    return f"{DECLARED_COMMENT} {' '.join(names)}\n" if names else ""
+def format_declared_comment(users: Collection[User], password: str) -> str:
+    """Return the lines of redis.conf that record redis_users, or "" without users. `password` is redis_password."""
+    records = {
+        DECLARED_COMMENT: [user.name for user in users if not user.name.startswith(PREFIX)],
+        PREVIOUS_COMMENT: [_tag_password(user.previous, password) for user in users if user.previous],
+    }
+    return "".join(f"{comment} {' '.join(sorted(words))}\n" for comment, words in records.items() if words)
 
 
-def read_declared_comment(conf_text: str) -> str:
-    """Return the line of format_declared_comment() in a redis.conf, or ""."""
-    return next((f"{line}\n" for line in conf_text.split("\n") if line.startswith(DECLARED_COMMENT)), "")
+def _tag_password(digest: str, password: str) -> str:
+    """A diff shows comments, so the tag must not help to guess a password."""
+    return hash_password(digest + password)[:8]
+
+
+def read_declared_comment(conf_text: str, comments: tuple[str, ...] = (DECLARED_COMMENT, PREVIOUS_COMMENT)) -> str:
+    """Return the lines of format_declared_comment() in a redis.conf, or ""."""
+    return "".join(f"{line}\n" for line in conf_text.split("\n") if line.startswith(comments))
+
+
+def is_previous_password(conf_text: str, digest: str, password: str) -> bool:
+    """Whether the last run had this hash as a previous_password. `password` is redis_password."""
+    return _tag_password(digest, password) in read_declared_comment(conf_text, (PREVIOUS_COMMENT,)).split()
 
 
 def list_deleted_users(conf_text: str, users: Iterable[User]) -> list[str]:
     """Return the users that an earlier run took from redis_users, and that are not among `users`."""
-    recorded = read_declared_comment(conf_text).removeprefix(DECLARED_COMMENT).split()
+    recorded = read_declared_comment(conf_text, (DECLARED_COMMENT,)).removeprefix(DECLARED_COMMENT).split()
     return sorted({*recorded} - {ALL, *(user.name for user in users)})
 
 

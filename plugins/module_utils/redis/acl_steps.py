@@ -10,7 +10,7 @@ from ..host.safety import HARMLESS, Effect, Hazard, Step
 from . import acl
 from .acl import KEY, User
 
-CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="Only credentials that the inventory revokes stop working.")
+CHANGES_ACCESS = Hazard(Effect.BLOCKS_WRITES, safeguard="The inspection reports revoked logins to host/access.py.")
 
 
 class UserTarget(Protocol):

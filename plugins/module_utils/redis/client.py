@@ -47,10 +47,14 @@ class Client:
         connect_seconds: float = CONNECT_TIMEOUT_SECONDS,
     ) -> None:
         self._seconds = seconds
-        self._open = lambda: Connection(host, port, username, password, self._seconds, socket, connect_seconds)
+        self._open = lambda seconds: Connection(host, port, username, password, seconds, socket, connect_seconds)
         self.login = (username, password)
         self._connection: Connection | None = None
         self._in_transaction = False
+
+    def __del__(self) -> None:
+        """The inspection of another member would take a forgotten connection for an application's."""
+        self.close()
 
     def execute_command(self, *words: object) -> Reply:
         """Run one command and return its reply: a string, an integer, None or a list."""
@@ -130,7 +134,7 @@ class Client:
         if self._connection is not None and self._connection.is_closed_by_server():
             self.close()
         if self._connection is None:
-            self._connection = self._open()
+            self._connection = self._open(self._seconds)
         elif self._connection.is_idle():
             self._connection.reconnect_if_closed()
         return self._connection

@@ -68,15 +68,15 @@ def disconnect_user(client: Client, user: str) -> None:
 def list_lasting_clients(client: Client, user: str | None = None) -> list[ClientEntry]:
     """Return the clients of one user or of all. One that looks like a health check must stay for another second."""
     entries = _list_user_clients(client, user)
-    transient_ids = {entry.id for entry in entries if _may_be_health_check_client(entry)}
+    transient_ids = {entry.id for entry in entries if may_be_health_check(entry)}
     if transient_ids:
         time.sleep(1)
         later = [
             entry
             for entry in _list_user_clients(client, user)
-            if entry.id in transient_ids or not _may_be_health_check_client(entry)
+            if entry.id in transient_ids or not may_be_health_check(entry)
         ]
-        entries = [entry for entry in entries if not _may_be_health_check_client(entry)] + later
+        entries = [entry for entry in entries if not may_be_health_check(entry)] + later
     return entries
 
 
@@ -84,7 +84,7 @@ def _list_user_clients(client: Client, user: str | None) -> list[ClientEntry]:
     return [entry for entry in list_clients(client) if user in (None, entry.user)]
 
 
-def _may_be_health_check_client(entry: ClientEntry) -> bool:
+def may_be_health_check(entry: ClientEntry) -> bool:
     return entry.command.partition("|")[0] in TRANSIENT_COMMANDS
 
 

@@ -10,7 +10,7 @@ from ..host import files, fs, lock, packages, safety
 from ..host.findings import Finding
 from ..host.interruption import require_active_run
 from ..host.steps import WriteFile, apply_steps, require_convergence
-from . import observe, validate
+from . import listeners, observe, validate
 from .packet_filter import find_open_bus
 from .plan import plan_unit_changes, summarize_steps
 from .sections import keep_other_sections
@@ -69,6 +69,8 @@ def _apply(
 ) -> UnitsResult:
     steps = plan_unit_changes(spec, state)
     safety.refuse_unconfirmed_risks(steps, spec, state)
+    if steps and spec.proxy_listeners:
+        listeners.refuse_closing_ports(spec.proxy_listeners, spec)
     health = observe.find_failed_units(spec)
     validate.validate_files_before_install(validate.select_validation_commands(spec, steps), spec.files, check_mode)
     if steps and not check_mode:

@@ -51,6 +51,15 @@ class ProxyTrial:
 
 
 @dataclass(frozen=True)
+class ProxyListeners:
+    """The haproxy.cfg at the path `config` must keep its ports in use, unless `confirm` has the inventory `host`."""
+
+    config: str
+    host: str
+    confirm: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
 class Removal:
     """Units to stop, and globs to delete in order. The units are Cistern's only while the last path exists."""
 
@@ -79,6 +88,7 @@ class UnitsSpec:
     removals: list[Removal] = field(default_factory=list)
     only_sections: dict[str, list[str]] = field(default_factory=dict)
     proxy_trial: Annotated[ProxyTrial, OPAQUE] | None = None
+    proxy_listeners: Annotated[ProxyListeners, OPAQUE] | None = None
 
 
 @dataclass(frozen=True)

@@ -12,6 +12,7 @@ from ansible.errors import AnsibleError
 from ...module_utils.cache.policy import Policy
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
+from ...module_utils.redis import acl
 from ..ansible_compat import Unchecked, Variables, format_source_location
 from ..citus.result import CitusCheck
 from ..common import role_files
@@ -41,6 +42,7 @@ class Settings:
 
     deployment: str
     primary: str
+    # "" for the administrator.
     redis_user: str
     path: str
     owner: str
@@ -88,7 +90,8 @@ def read_settings(variables: HostVariables) -> Settings:
     values = {name: _read_variable(variables, name) for name in OPTIONS if name != "app_env"}
     own = (values[f"app_env_{each.name}"] for each in dataclasses.fields(Settings))
     # str() would discard the file and line of a string.
-    return Settings(*(value if isinstance(value, str) else str(value or "") for value in own))
+    settings = Settings(*(value if isinstance(value, str) else str(value or "") for value in own))
+    return dataclasses.replace(settings, redis_user="") if settings.redis_user == acl.DEFAULT else settings
 
 
 def validate_settings(variables: HostVariables) -> Iterator[Finding]:

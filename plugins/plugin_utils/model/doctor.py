@@ -129,7 +129,7 @@ class Doctor(Client):
         if not (name := self._find_application_deployment(self.host)):
             return Access(), ""
         instance = Instance(self.inventory[self.deployments[name].nodes[0].host])
-        if not (username := self.variables.get_valid("app_env_redis_user", {"type": "str"})):
+        if (username := self.variables.get_valid("app_env_redis_user", {"type": "str"}) or "default") == "default":
             return Access(), instance.password if instance.default_user else ""
         for user in instance.present_users:
             if user.name == username:

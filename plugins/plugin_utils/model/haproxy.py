@@ -16,7 +16,7 @@ from ...module_utils.host import haproxy
 from ...module_utils.host.claims.spec import Claims, PortClaim
 from ...module_utils.host.endpoint import normalize_ip
 from ...module_utils.host.findings import Finding
-from ...module_utils.units.spec import Check, ProxyTrial, Unit, UnitsSpec
+from ...module_utils.units.spec import Check, ProxyListeners, ProxyTrial, Unit, UnitsSpec
 from ..common import role_files
 from ..common.certificates import Authority, read_signing_ca, read_trusted_cas
 from ..common.rendering import FileTemplate
@@ -142,6 +142,9 @@ class Proxy(Client):
         """Return the systemd_units options that configure the proxy, or remove it. The user stays, like the package."""
         directory = self.directory
         exclusion = build_needrestart_exclusion(f"{self.SERVICE}-proxy", self.unit, absent=not self.is_wanted)
+        # The removal of a deployment has its own confirmation.
+        is_removal = bool(self.variables.get("__redis_proxy_removed"))
+        listeners = None if is_removal else ProxyListeners(f"{directory}/haproxy.cfg", self.host, self.confirmations)
         if not self.is_wanted:
             if not self.is_declared and self.is_declared_by_neighbor:
                 return UnitsSpec(files=[])
@@ -150,6 +153,7 @@ class Proxy(Client):
                 units=[Unit(self.unit, absent=True)],
                 remove_unlisted=[f"{directory}/*", self.unit_file],
                 only_if_exists=self.unit_file,
+                proxy_listeners=listeners,
             )
         files = self._list_configuration_files()
         values = {"config": f"{directory}/haproxy.cfg", "service": self.SERVICE, "variable": self.VARIABLE}
@@ -168,6 +172,7 @@ class Proxy(Client):
             # Check mode creates no CA and issues no client certificate, without which the check would fail.
             checks=[] if self["ansible_check_mode"] and self.list_authorities() else [check],
             proxy_trial=self.describe_trial(),
+            proxy_listeners=listeners,
         )
 
     def describe_trial(self) -> ProxyTrial:

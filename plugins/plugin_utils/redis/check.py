@@ -33,6 +33,7 @@ from . import (
     deployments,
     host_selection,
     instance_checks,
+    lockouts,
     machine_checks,
     proxies,
     rollout,
@@ -185,6 +186,11 @@ class Check:
             yield from target_checks.validate_promotion(self.spec.deployments[target], self._playing)
         if operation == "redis_rotate_scope" and self._scope:
             yield from scope.warn_about_unrotated_passwords(self._declared, self._scope)
+            affected = {
+                host: each for host, each in self._applications.items() if each.deployment in ("", *self._covered)
+            }
+            found = user_checks.find_applications_with_admin_access(self._declared, affected)
+            yield from (each for each in found if each.is_critical)
             uses = {
                 host: [each.deployment, *(one.deployment for one in proxies.read_proxy(self.inventory[host]).listeners)]
                 for host, each in self._applications.items()
@@ -196,6 +202,7 @@ class Check:
 
     def _validate_against_hosts(self) -> Iterator[Finding]:
         observed, request, covered = self._observed, self.request, self._covered
+        yield from lockouts.find_lockouts(self.spec, covered, observed, request.operation, request.confirmed)
         yield from self._upgrade_plan.findings
         if self._scope and request.operation != "redis_restart":
             yield from scope.find_shared_changes(self.spec, self._scope, observed, request.operation)

@@ -57,15 +57,18 @@ def _list_servers(spec: Spec, deployments: Deployments) -> Iterator[tuple[Instan
         yield from ((server, deployments[name]) for server in declared.servers)
 
 
-def _accepts(server: Instance | Sentinel, deployment: Deployment, client: Dependent) -> bool:
-    """Whether a server accepts a client at the TLS level of this run. A Sentinel has only one port."""
+def list_open_ports(server: Instance | Sentinel, deployment: Deployment, has_certificate: bool = True) -> list[int]:
+    """Return the ports that accept a client at the TLS level of this run. A Sentinel has only one."""
     if isinstance(server, Sentinel):
         has_plain, has_tls = not deployment.has_tls_between_servers, deployment.has_tls_between_servers
     else:
         has_plain, has_tls = deployment.tls != REQUIRED, deployment.has_tls
-    is_authenticated = client.has_client_certificate or deployment.clients != "yes"
-    ports = [*([server.port] if has_plain else []), *([server.tls_port] if has_tls and is_authenticated else [])]
+    is_authenticated = has_certificate or deployment.clients != "yes"
+    return [*([server.port] if has_plain else []), *([server.tls_port] if has_tls and is_authenticated else [])]
+
+
+def _accepts(server: Instance | Sentinel, deployment: Deployment, client: Dependent) -> bool:
     # A server with TLS is reached at redis_address, which may be a name or be translated.
-    return client.port in ports and (
+    return client.port in list_open_ports(server, deployment, client.has_client_certificate) and (
         client.address == server.address or has_address_overlap(server.bind, client.address)
     )

@@ -34,12 +34,19 @@ class Application:
 
     deployment: str = ""
     user: str = ""
+    # False if app_env omits both keys with the password.
+    gets_login: bool = True
 
 
 def read_applications(inventory: Inventory) -> dict[str, Application]:
-    names = ("app_env_deployment", "app_env_redis_user")
-    declared = {host: inventory.read(host, "app_env", names).values for host in inventory.groups["app"]}
-    return {host: Application(*(str(values.get(name) or "") for name in names)) for host, values in declared.items()}
+    names, found = ("app_env_deployment", "app_env_redis_user"), {}
+    for host in inventory.groups["app"]:
+        values = inventory.read(host, "app_env", names).values
+        own = inventory[host].select_user_defined_variables(("app_env",)).get("app_env")
+        is_omitted = isinstance(own, dict) and all(own.get(key, "") is None for key in ("REDIS_URL", "REDIS_PASSWORD"))
+        deployment, user = (str(values.get(name) or "") for name in names)
+        found[host] = Application(deployment, user, gets_login=not is_omitted)
+    return found
 
 
 def validate_users(instance: Instance, version: str | None) -> Iterator[Finding]:
@@ -251,7 +258,9 @@ def find_removed_application_users(
     for deployment in spec.deployments.values():
         kept, gone = {user.name for user in deployment.first.present_users}, removed.get(deployment.name, [])
         for host, uses in applications.items():
-            is_removed = uses.user not in ("", *kept) and (uses.user in gone or server_acl.ALL in gone)
+            is_removed = uses.user not in ("", server_acl.DEFAULT, *kept) and (
+                uses.user in gone or server_acl.ALL in gone
+            )
             if is_removed and uses.deployment in ("", deployment.name):
                 yield Finding(
                     "ACL_USER_NEEDED_BY_APP",
@@ -262,19 +271,28 @@ def find_removed_application_users(
 
 
 def find_applications_with_admin_access(spec: Spec, applications: Mapping[str, Application]) -> list[Finding]:
-    """Return a warning for each administrative login that .env files receive."""
+    """Return a finding for each administrative login that .env files would receive without a request for it."""
     only = next(iter(spec.deployments)) if len(spec.deployments) == 1 else ""
-    warnings = (
-        affect(warning.as_warning(), [host])
+    found = (
+        affect(finding, [host])
         for host, uses in applications.items()
-        if (deployment := spec.deployments.get(uses.deployment or only))
-        and (warning := _describe_admin_access(uses.user, deployment))
+        if uses.gets_login
+        and (deployment := spec.deployments.get(uses.deployment or only))
+        and (finding := _describe_admin_access(uses.user, deployment))
     )
-    return merge_hosts(warnings, ())
+    return merge_hosts(found, ())
 
 
 def _describe_admin_access(name: str, deployment: DeploymentSpec) -> Finding | None:
     target = f"{deployment.name} and its Sentinels" if deployment.mode.has_sentinels else deployment.name
+    if not name and (declared := [user.name for user in deployment.first.present_users]):
+        return Finding(
+            "APP_REDIS_USER_REQUIRED",
+            f"is not set, but {deployment.name} has redis_users. The .env file would get the administrator's password",
+            f"Set it to {' or '.join(declared)}"
+            + (". To give the application full control, set it to default" if deployment.first.default_user else ""),
+            "app_env_redis_user",
+        )
     if not name:
         return Finding(
             "APP_REDIS_ADMIN_LOGIN",
@@ -282,7 +300,7 @@ def _describe_admin_access(name: str, deployment: DeploymentSpec) -> Finding | N
             f"{target}",
             "Add a user to redis_users, and set app_env_redis_user to its name",
             "app_env_redis_user",
-        )
+        ).as_warning()
     rules = next((user.rules for user in deployment.first.present_users if user.name == name), "")
     if commands := acl.list_admin_commands(rules):
         return Finding(
@@ -291,5 +309,5 @@ def _describe_admin_access(name: str, deployment: DeploymentSpec) -> Finding | N
             f"{target}",
             "End its rules with `-@admin`",
             deployment.first.locate(VARIABLE),
-        )
+        ).as_warning()
     return None

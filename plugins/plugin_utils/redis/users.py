@@ -152,6 +152,7 @@ def build_declared_users(instance: Instance, cache_rules: str = "") -> list[acl.
                 user.name,
                 rules,
                 digests=[_hash(password) for password in (user.password, user.previous_password) if password],
+                previous=_hash(user.previous_password) if user.previous_password else "",
                 rules_by_series={name: text for name, text in older.items() if text != rules},
                 optional_commands=APPLICATION_MODULE_COMMANDS.split() if user.has_default_rules else [],
             )

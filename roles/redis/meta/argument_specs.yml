@@ -85,7 +85,8 @@ argument_specs:
       redis_port:
         description:
           - TCP port the instance listens on.
-          - B(On change:) live. Clients must then use the new port, and Redis 6.0 restarts. It is refused for a primary with Sentinel, a proxy or TLS
+          - B(On change:) live. It needs a confirmation while clients are connected, and Redis 6.0 restarts.
+            It is refused for a primary with Sentinel, a proxy or TLS
             replicas (switch over first), and for a running cluster node (stop it first).
         type: int
         default: 6379
@@ -101,7 +102,7 @@ argument_specs:
         description:
           - Password of the C(default) user. Replicas also use it to authenticate to the primary.
           - At least 16 characters, without line breaks. Keep it in Ansible Vault.
-          - B(On change:) live. Clients of the C(default) user need the new password at once; C(cistern.core.redis_rotate) avoids that. Deleting it is
+          - B(On change:) needs C(cistern.core.redis_rotate), or a confirmation. Deleting it is
             refused. A machine that is down during the change rejoins only after the next run.
         type: str
         required: true
@@ -242,7 +243,8 @@ argument_specs:
           - ACL users in addition to C(default). They must be the same on all hosts of a deployment, and changes need no restart.
           - Define them in the deployment's group_vars, and keep their passwords in Ansible Vault.
           - To remove a user that Cistern did not create, set C(state=absent) or O(redis_users_policy=exact).
-          - B(On change:) live. Deleting an entry removes its user, and closes its connections.
+          - B(On change:) live. Deleting an entry removes its user, which needs a confirmation while it has connections. A new password needs
+            C(cistern.core.redis_rotate), C(previous_password) or a confirmation.
         type: list
         elements: dict
         default: []
@@ -302,7 +304,7 @@ argument_specs:
           - What to do with ACL users that are neither in O(redis_users) nor Cistern's own. V(keep) reports the enabled ones in every run,
             and V(exact) removes them.
           - A Sentinel's own users are removed if all of its deployments have V(exact).
-          - B(On change:) live. V(exact) removes the undeclared users and closes their connections.
+          - B(On change:) live. V(exact) removes the undeclared users, which needs a confirmation while they have connections.
         type: str
         choices: [keep, exact]
         default: keep
@@ -331,7 +333,8 @@ argument_specs:
       redis_tls_port:
         description:
           - TCP port for TLS. The default is O(redis_port) plus 1000.
-          - B(On change:) live. Clients must then use the new port. With O(redis_tls=required), it is refused for a primary with replicas or a proxy
+          - B(On change:) live. It needs a confirmation while clients are connected.
+            With O(redis_tls=required), it is refused for a primary with replicas or a proxy
             (switch over first).
         type: int
       redis_sentinel_tls_port:
@@ -416,14 +419,14 @@ argument_specs:
             Sentinels of a deployment.
           - It must not contain spaces or quotes, because Sentinel saves it unquoted. The same applies to O(redis_password) in
             Sentinel mode.
-          - B(On change:) live. The Sentinels' clients need the new password at once; C(cistern.core.redis_rotate) avoids that.
+          - B(On change:) needs C(cistern.core.redis_rotate), or a confirmation.
         type: str
         default: redis_password
       redis_sentinel_anonymous_discovery:
         description:
           - Whether clients discover the servers without a Sentinel password. Sentinel then rejects C(AUTH) without a user name, and
             O(redis_sentinel_password) is unused. Requires Redis 6.2.
-          - B(On change:) live. The Sentinels restart one at a time, and their clients must then add or remove the password.
+          - B(On change:) needs the confirmation of the deployment, because clients must add or remove the password. The Sentinels restart one at a time.
         type: bool
         default: false
       redis_sentinel_admin_password:
@@ -751,8 +754,8 @@ argument_specs:
     options:
       redis_rotate_grace_seconds:
         description:
-          - Grace period in seconds during which the old passwords are still accepted after the applications received the new ones. If it is not set,
-            the period ends early once C(app_env_restart) has restarted every application and all old connections have closed.
+          - Grace period in seconds during which the old passwords are still accepted after the applications received the new ones. They are then
+            revoked, even if clients still use them. If it is not set, the rotation stops while a connection depends on an old password.
           - B(Operation argument:) applies to one run.
         type: int
         default: 300

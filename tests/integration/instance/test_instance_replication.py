@@ -119,7 +119,7 @@ def test_does_not_restart_an_instance_while_another_instance_is_down(deployment,
 
 def test_replicas_reconnect_after_a_password_change(deployment):
     primary, *replicas = deployment.instances
-    deployment.variables["redis_password"] = "another replication password"
+    deployment.variables |= {"redis_password": "another replication password", "cistern_confirm": "cache"}
     deployment.converge()
     for replica in replicas:
         assert replica.client().client_kill_filter(_type="master")

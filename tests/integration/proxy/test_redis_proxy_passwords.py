@@ -1,14 +1,17 @@
 """A proxy that has not been updated yet keeps working after the passwords of its deployment change."""
 
+import dataclasses
 import re
 import time
 
 import pytest
 import redis
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from ansible_collections.cistern.core.plugins.module_utils.redis.sentinel.spec import PHASES
+from ansible_collections.cistern.core.plugins.module_utils.units.listeners import refuse_closing_ports
 from local_host import ModuleFailed
 from local_proxy import PORT, READ_PORT, ProxiedDeployment
-from messages import extract_codes
+from messages import extract_codes, raises
 from waiting import wait_for
 
 USER = {"name": "app", "password": "the-application's-own"}
@@ -22,7 +25,7 @@ def connect(cache, port=PORT):
 
 def apply(cache, **variables):
     """Change the variables, and run the Redis role without updating the proxy."""
-    cache.variables |= variables
+    cache.variables |= {**variables, "cistern_confirm": "cache"}
     cache.validate()
     cache.configure()
     for phase in PHASES:
@@ -101,7 +104,7 @@ def test_run_that_deletes_the_login_reports_the_remaining_proxies(network):
 def test_new_password_is_refused_if_the_limit_excludes_a_running_member(network):
     cache = ProxiedDeployment(network, redis_mode="replication").converge()
     _first, *others = cache.instances
-    cache.variables["redis_password"] = "throw-away-server-1"
+    cache.variables |= {"redis_password": "throw-away-server-1", "cistern_confirm": "cache"}
     with pytest.raises(ModuleFailed) as refusal:
         cache.validate(excluded=[others[1].name])
     assert [each.code for each in refusal.value.result["errors"]] == ["REDIS_ROTATION_PARTIAL"]
@@ -111,3 +114,20 @@ def test_new_password_is_refused_if_the_limit_excludes_a_running_member(network)
     for each in cache.instances[:2]:
         each.configure()
     cache.validate(excluded=[each.name for each in cache.instances[:2]])
+
+
+def test_proxy_in_use_keeps_its_port_and_its_login(network):
+    cache = ProxiedDeployment(network, redis_mode="replication").converge().start_proxy()
+    client = cache.connect()
+    cache.proxy_variables["redis_proxy_listeners"] = []
+    with raises(ModuleFailed, "ACCESS_IN_USE", "running proxy"):
+        cache.validate()
+    units = cache.build_model().describe_units()
+    listeners = dataclasses.replace(units.proxy_listeners, config=str(cache.config))
+    with raises(Refused, "ACCESS_IN_USE", f"{cache.app.address}:{PORT}", "cistern_confirm=app1"):
+        refuse_closing_ports(listeners, units)
+    refuse_closing_ports(dataclasses.replace(listeners, confirm=["app1"]), units)
+    client.connection.disconnect()
+    cache.proxy.stop()
+    refuse_closing_ports(listeners, units)
+    cache.validate()

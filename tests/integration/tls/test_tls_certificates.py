@@ -138,6 +138,16 @@ def test_tls_port_changes_on_the_replica_but_not_on_the_primary(network):
     assert not primary.observe().differs and not replica.observe().differs
 
 
+def test_client_certificates_become_mandatory_only_with_a_confirmation_while_clients_are_connected(network):
+    deployment = TlsDeployment(network).converge()
+    deployment.variables["redis_tls_clients"] = "password"
+    client = deployment.converge().connect(deployment.instances[0], None)
+    client.get("key")
+    deployment.variables["redis_tls_clients"] = "mtls"
+    with raises(ModuleFailed, "ACCESS_IN_USE", "require client certificates"):
+        deployment.validate()
+
+
 def test_disabling_tls_waits_for_the_clients_of_the_tls_port(network):
     deployment = TlsDeployment(network)
     deployment.variables |= {"redis_tls": "both", "redis_tls_clients": "password"}

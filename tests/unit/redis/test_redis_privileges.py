@@ -12,7 +12,8 @@ from redis_specs import build_instance, build_spec
 @pytest.mark.parametrize(
     ("user", "expected"),
     [
-        (None, [Message("APP_REDIS_ADMIN_LOGIN", "app_env_redis_user", "cache", "[app1]")]),
+        (None, [Message("APP_REDIS_USER_REQUIRED", "app_env_redis_user", "wide or narrow", "default", "[app1]")]),
+        ("default", []),
         ("wide", [Message("APP_REDIS_ADMIN_LOGIN", "wide", "CONFIG GET", "REPLICAOF", "[app1]")]),
         ("narrow", []),
     ],
@@ -20,7 +21,13 @@ from redis_specs import build_instance, build_spec
 def test_warns_if_an_application_gets_an_administrative_login(user, expected):
     declared = [{"name": "wide", "rules": "~* +@all"}, {"name": "narrow", "rules": "~* +@all -@admin"}]
     spec, applications = build_spec({"a": {}}, redis_users=declared), {"app1": user_checks.Application(user=user or "")}
-    assert user_checks.find_applications_with_admin_access(spec, applications) == expected
+    found = user_checks.find_applications_with_admin_access(spec, applications)
+    assert found == expected and any(each.is_critical for each in found) == (user is None)
+
+
+def test_application_gets_the_single_password_of_a_deployment_without_users():
+    [found] = user_checks.find_applications_with_admin_access(build_spec({"a": {}}), {"a": user_checks.Application()})
+    assert found == Message("APP_REDIS_ADMIN_LOGIN", "app_env_redis_user") and not found.is_critical
 
 
 @pytest.mark.parametrize("rules", [acl_rules.build_application_rules({}, True), acl_rules.WARMING])

@@ -214,6 +214,7 @@ def test_reports_certificate_drift_even_if_the_server_is_unreachable(monkeypatch
     monkeypatch.setattr(checks, "check_path_access", lambda spec: [])
     monkeypatch.setattr(drift.persistence, "check_data_left_by_other_flavor", lambda text, unit: [])
     monkeypatch.setattr(drift.observe, "read_instance_state", refuses)
+    monkeypatch.setattr(drift.clients, "find_revocations", lambda spec, client: [])
     monkeypatch.setattr(sentinel_drift.observe, "adapt_to_host", lambda spec: spec)
     monkeypatch.setattr(sentinel_drift.observe, "read_sentinel_state", refuses)
     paths = str(tmp_path / "none.crt"), str(tmp_path / "none.key")

@@ -13,12 +13,12 @@ DOCTOR, BACKUP = Request(is_own_play=False), Request(operation="redis_backup", t
 UPGRADE = Request(operation="redis_upgrade", target="cache", machines=True)
 
 
-def build_inventory(target, levels, clients=("no",) * 3, hosts=HOSTS, **variables):
+def build_inventory(target, levels, clients=("no",) * 3, hosts=HOSTS, has_keys=False, **variables):
     """A level of None stands for an unreachable host."""
     registers = {
         host: {
             "__redis_tls_state": {"level": level, "clients": each},
-            "__redis_observed": records.dump(redis_specs.build_observation({"tls": level})),
+            "__redis_observed": records.dump(redis_specs.build_observation({"tls": level, "has_keys": has_keys})),
         }
         for host, level, each in zip(hosts, levels, clients)
         if level is not None
@@ -111,3 +111,22 @@ def test_exporters_that_an_operation_updates_keep_their_ports():
 def test_reads_the_state_from_redis_conf(lines, state):
     """CONFIG REWRITE quotes paths, and may omit default values."""
     assert parse_state(lines.format(tls.DIRECTORY)) == state
+
+
+@pytest.mark.parametrize(
+    "target, found, is_refused",
+    [
+        ("required", ["both"] * 3, True),
+        ("off", ["linked"] * 3, True),
+        ("required", ["off"] * 3, False),
+        ("required", ["linked"] * 3, False),
+        ("required", ["linked", "both", "linked"], False),
+    ],
+)
+def test_step_that_sentinel_clients_must_follow_needs_a_confirmation(target, found, is_refused):
+    def has_lockout(has_keys=True, **options):
+        check = Check(build_inventory(target, found, has_keys=has_keys), Request(machines=True, **options))
+        return any(each.code == "ACCESS_IN_USE" for each in check.find_problems())
+
+    assert has_lockout() == is_refused
+    assert not has_lockout(confirmed=["cache"]) and not has_lockout(has_keys=False)

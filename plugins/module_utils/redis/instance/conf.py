@@ -29,8 +29,8 @@ def adapt_to_host(spec: InstanceSpec) -> InstanceSpec:
     text = _allow_plaintext_cluster_bus(text)
     log = configuration.get_directive_value(text, "logfile", "")
     expects_rule = not flavors.is_redis_installed() and flavors.is_packaged_log(log, "server")
-    saved = _read_existing_config(spec.conf.path)
-    users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: _read_saved_users(saved))
+    saved = read_existing_config(spec.conf.path)
+    users = proxy.keep_previous_passwords(spec.users, spec.remove_users, lambda: read_saved_users(saved))
     users = acl.remove_unsupported_acl_rules(users, flavors.read_installed_version())
     available = _find_optional_commands(users, text, saved)
     return dataclasses.replace(
@@ -56,17 +56,17 @@ def _find_optional_commands(users: Iterable[acl.User], text: str, saved: str) ->
         return temporary_server.find_module_commands(text, names)
     except (ConfigRejected, configuration.IncludeUnreadable, OSError, RuntimeError):
         # The inspection reports a lasting cause. A brief one must not revoke the commands.
-        return [name for name in names if f"+{name}" in _read_saved_users(saved).split()]
+        return [name for name in names if f"+{name}" in read_saved_users(saved).split()]
 
 
-def _read_existing_config(path: str) -> str:
+def read_existing_config(path: str) -> str:
     """The inspection reports an unreadable file."""
     with contextlib.suppress(Refused, OSError):
         return fs.read_text_or_empty(path)
     return ""
 
 
-def _read_saved_users(text: str) -> str:
+def read_saved_users(text: str) -> str:
     """Return the existing redis.conf `text` or, if it has one, its ACL file."""
     with contextlib.suppress(Refused, configuration.IncludeUnreadable, OSError):
         if acl_file := configuration.get_directive_value(configuration.expand_includes(text), "aclfile", ""):

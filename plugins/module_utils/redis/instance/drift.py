@@ -19,6 +19,7 @@ from ..health import explain_ignored_source
 from . import (
     adjustments,
     checks,
+    clients,
     conf,
     health,
     installed,
@@ -65,18 +66,21 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         installed=own,
         other_installed=[] if own else installed.list_other_installed_instances(spec),
     )
+    link = Link()
     try:
         # Only the phases that make changes wait for a failover to finish.
         if spec.source:
-            spec, state, report = _observe_with_source(spec, report)
+            spec, state, report = _observe_with_source(spec, link, report)
         else:
-            state = observe.read_instance_state(spec, Link(), seconds=0)
+            state = observe.read_instance_state(spec, link, seconds=0)
         report = replace(report, stopped=_summarize_stopped(spec, state), candidate=_summarize_candidate(spec, state))
         report = replace(
             report,
             reset_settings=takeover.find_reset_settings(spec, state),
             deleted_users=acl.list_deleted_users(state.get_text(spec.conf.path), spec.users),
             endangers_files=persistence.endangers_files(state),
+            connections=clients.list_affected_connections(spec, state, link.client),
+            has_keys=bool(state.keys),
         )
         planned = plan_instance_changes(spec, state)
         safety.refuse_unconfirmed_risks(planned, spec, state, spec.confirm)
@@ -97,16 +101,16 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
             is_config_rejected=isinstance(error, ConfigRejected),
             certificate=certificate.observe_certificate(spec.certificate),
         )
-    return replace(report, errors=errors)
+    return replace(report, errors=errors, revocations=clients.find_revocations(spec, link.client))
 
 
 def _observe_with_source(
-    spec: InstanceSpec, report: InstanceReport
+    spec: InstanceSpec, link: Link, report: InstanceReport
 ) -> tuple[InstanceSpec, InstanceState, InstanceReport]:
     from . import following  # Few hosts need it.
 
     spec = following.resolve_role(spec, seconds=0)
-    state = observe.read_instance_state(spec, Link(), seconds=0)
+    state = observe.read_instance_state(spec, link, seconds=0)
     report = replace(
         report,
         new_source=state.source if spec.source and state.followed != spec.source.endpoint else None,

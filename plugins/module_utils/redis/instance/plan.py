@@ -82,7 +82,8 @@ def _plan_config_file(spec: InstanceSpec, state: InstanceState) -> steps.WriteCo
         or state.on_disk is None
         or diff_settings(state.wanted, state.on_disk, spec.aliases)
         or state.has_conflicting_users
-        or acl.read_declared_comment(state.get_text(spec.conf.path)) != acl.format_declared_comment(spec.users)
+        or acl.read_declared_comment(state.get_text(spec.conf.path))
+        != acl.format_declared_comment(spec.users, spec.password)
         or _lacks_supervised(spec, state)
         or (primary is not None and primary != configured)
     )

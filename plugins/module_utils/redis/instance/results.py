@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Literal
 
+from ...host.access import Connection, Revocation
 from ...host.certificate import CertificateState
 from ...host.files import Diff
 from ...host.findings import Finding
@@ -104,6 +105,10 @@ class InstanceReport:
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
+    # What the run would take from its clients, and their connections if its addresses, ports or TLS settings change.
+    revocations: list[Revocation] = field(default_factory=list)
+    connections: list[Connection] = field(default_factory=list)
+    has_keys: bool = False
     # {directive: present value} of a server in use, for those that a default would replace.
     reset_settings: dict[str, str] = field(default_factory=dict)
     # The users that the run removes because their entries were deleted from redis_users.

@@ -193,7 +193,7 @@ class WriteConfig(InstanceStep):
         text = retirement.add_block_to_config(spec.conf_text, state) if state.is_retired else spec.conf_text
         if self.appendonly:
             text = configuration.remove_directives(text, ["appendonly"]) + f"appendonly {self.appendonly}\n"
-        text += acl.format_declared_comment(spec.users)
+        text += acl.format_declared_comment(spec.users, spec.password)
         # With an ACL file, redis.conf must not contain users.
         text += "".join(acl.format_acl_user_line(user) + "\n" for user in spec.users if not state.acl_file)
         if not spec.default_user:

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from ...host import certificate, safety, systemd
+from ...host.access import Revocation
 from ...host.certificate import CertificateState
 from ...host.endpoint import PLAIN_ADDRESS
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import acl, data_files, proxy
-from ..client import Link
+from .. import acl, data_files, proxy, revocations, runtime
+from ..client import Client, Link
 from ..login import WrongPassword
 from . import conf, logins, observe
 from .health import check_sentinel
@@ -27,7 +28,8 @@ def detect_sentinel_drift(spec: SentinelSpec, check_mode: bool = False) -> Senti
         if errors := data_files.check_directory_handover(spec.files):
             raise Refused(*errors)
         spec = observe.adapt_to_host(spec)
-        return _build_report(spec, observe.read_sentinel_state(spec, Link(), check_mode))
+        link = Link()
+        return _build_report(spec, observe.read_sentinel_state(spec, link, check_mode), link.client)
     except FAILURES as error:
         errors = list(error.args) if isinstance(error, (Refused, systemd.NotNotified)) else []
         return SentinelReport(
@@ -37,7 +39,7 @@ def detect_sentinel_drift(spec: SentinelSpec, check_mode: bool = False) -> Senti
         )
 
 
-def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelReport:
+def _build_report(spec: SentinelSpec, state: LocalSentinelState, client: Client | None) -> SentinelReport:
     planned = plan_sentinel_changes(spec, state)
     safety.refuse_unconfirmed_risks(planned, spec, state)
     old_ca = (
@@ -47,10 +49,15 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
     may_reset = any(
         _has_replica_changed_address(state, each) or observe.list_lost_peers(state, each) for each in monitored
     )
+    is_affecting = state.is_running and any(map(affects_clients, planned))
+    members = [member for each in spec.deployments for member in each.members]
+    ports = runtime.list_ports({name: words[0] for name, words in state.settings.items() if words})
     return SentinelReport(
         differs=bool(planned or state.blocked or old_ca or may_reset),
         differences=safety.describe_steps(planned),
-        affects_clients=state.is_running and any(map(affects_clients, planned)),
+        affects_clients=is_affecting,
+        revocations=_find_revocations(spec, state),
+        connections=revocations.list_connections(client, ports, members) if client and is_affecting else [],
         bind=[*filter(PLAIN_ADDRESS.fullmatch, state.settings.get("bind", []))] if state.is_written_by_cistern else [],
         notes=list_operator_warnings(spec, state),
         health=check_sentinel(spec, state),
@@ -64,6 +71,22 @@ def _build_report(spec: SentinelSpec, state: LocalSentinelState) -> SentinelRepo
         ),
         unmanaged=_describe_unmanaged(spec, state, monitored),
     )
+
+
+def _find_revocations(spec: SentinelSpec, state: LocalSentinelState) -> list[Revocation]:
+    """Without anonymous discovery, which turns protected-mode off, a missing password is drift to repair."""
+    present = {*state.default.passwords}
+    revoked = present - {logins.hash_client_password(spec), conf.NO_PASSWORD}
+    others = {peer for each in spec.deployments for peer in each.sentinels if f"{peer.address} {peer.port}" != spec.me}
+    passwords = [*spec.passwords, state.options.get("sentinel-pass", "")]
+    is_revoked = bool(revocations.select_working({acl.DEFAULT: revoked}, others, passwords, is_sentinel=True))
+    if is_revoked and spec.password:
+        return [revocations.describe_password("the Sentinels' clients", (each.deployment for each in spec.deployments))]
+    was_anonymous = state.is_written_by_cistern and state.settings.get("protected-mode") == ["no"]
+    if is_revoked or (spec.password and was_anonymous and conf.NO_PASSWORD in present):
+        alternative = "Restore redis_sentinel_anonymous_discovery, or confirm once the clients can switch."
+        return [Revocation(f"{'require a' if spec.password else 'reject the'} Sentinel password", alternative)]
+    return []
 
 
 def _describe_unmanaged(

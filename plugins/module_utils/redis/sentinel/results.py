@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 
+from ...host.access import Connection, Revocation
 from ...host.certificate import CertificateState
 from ...host.files import Diff
 from ...host.findings import Finding
@@ -68,6 +69,9 @@ class SentinelReport:
     notes: list[str] = field(default_factory=list)
     # The errors that must stop the playbook before it changes anything.
     errors: list[Finding] = field(default_factory=list)
+    # What the run would take from its clients, and their connections if its addresses, ports or TLS settings change.
+    revocations: list[Revocation] = field(default_factory=list)
+    connections: list[Connection] = field(default_factory=list)
     # {deployment name: problems}, without the healthy deployments.
     health: dict[str, list[Finding]] | None = None
     certificate: CertificateState = field(default_factory=CertificateState)
