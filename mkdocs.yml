@@ -101,6 +101,7 @@ nav:
       - Applications:
           - applications/app-env.md
           - applications/migrations.md
+          - applications/multi-tenant.md
           - applications/compatibility.md
           - applications/cache.md
           - applications/cache-warm.md

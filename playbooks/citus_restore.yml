@@ -7,7 +7,8 @@
 #   ... -e citus_restore_to=previous   rolls back the last restore
 #   ... --check                      prints the steps and changes nothing
 #
-# Variables: cistern_target, citus_restore_to, citus_restore_backup, citus_restore_source. Page: docs/recovery/citus-restore.md.
+# Variables: cistern_target, citus_restore_to, citus_restore_backup, citus_restore_source, citus_restore_replaces_source.
+# Page: docs/recovery/citus-restore.md.
 # Tags: citus, citus_restore, citus_install, citus_configure, citus_topology, citus_tables, citus_backup. Validation runs with every tag.
 
 - name: Check the inventory groups

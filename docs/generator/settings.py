@@ -17,10 +17,12 @@ setting, and `''` for an empty value. PostgreSQL validates the new configuration
 ## Baseline
 
 A new cluster also preloads `pg_stat_statements`, with `pg_stat_statements.track_utility` off; see
-[statement statistics](../diagnosis/insight.md#statement-statistics).
+[statement statistics](../diagnosis/insight.md#statement-statistics). It gets `timezone: UTC`, and a new node gets
+the zone of the others. Deleting `timezone` from the inventory keeps its last value.
 
 The role writes these values unless the inventory overrides them. Memory settings depend on the host's RAM, worker
-processes on its cores, connection limits on the number of nodes, and WAL limits on the volume (128 GB in this table).
+processes on its cores, connection limits on the number of nodes, and WAL limits on the smallest volume
+among a primary and its standbys (128 GB in this table).
 `max_connections` is `citus_max_client_connections`
 ({clients} in this table), plus `citus.max_shared_pool_size` for each node, plus `superuser_reserved_connections`. The
 node count is rounded up to {room} times a power of two, so adding a node rarely requires a restart of the others.

@@ -35,6 +35,7 @@ options:
   nodes: {description: Node certificate names that V(wait) ignores., type: list, elements: str, default: []}
   grace_seconds: {description: Grace period for V(wait) in seconds., type: int, default: 0}
   restarted: {description: Whether all applications were restarted. For V(wait)., type: bool, default: false}
+  limits_in: {description: The database in which V(observe) compares the logins with the owner., type: str, default: ''}
 """
 EXAMPLES = r"""
 - name: Set the application's password
@@ -50,6 +51,7 @@ steps: {description: "Actions that were taken, or would be taken in check mode."
 role: {description: The role in use. Empty if none exists yet., type: str, returned: with phase observe}
 is_primary: {description: Whether the server is not a standby., type: bool, returned: with phase observe}
 has_data_login: {description: Whether the data login exists., type: bool, returned: with phase observe}
+limits: {description: "What each login lacks, if that is known.", type: dict, returned: with phase observe}
 old_connections:
   description: Sessions that are still connected as the other role.
   type: list

@@ -41,6 +41,8 @@ options:
   peers_preload_statistics:
     description: Whether the installed nodes preload C(pg_stat_statements). A new node follows them by default.
     type: bool
+  peers_time_zone: {description: "The time zone of the installed nodes, which a new node follows.", type: str}
+  group_volumes: {description: The volume sizes of the group's members in MB., type: dict, default: {}}
   conf: {description: The settings file. Its content is the header to which the settings are appended.}
   files: {description: Other files of the node. An entry without content is a directory.}
   tls:
@@ -50,7 +52,7 @@ options:
         certificate. It is renewed C(days_left) days before expiry, or immediately if C(rotate) is true.
     type: dict
     required: true
-  database: {description: "The database's C(name), C(roles), C(locale) and C(memberships).", type: dict, required: true}
+  database: {description: "The database's C(name), C(roles) and other properties.", type: dict, required: true}
   packages:
     description:
       - The APT packages with the extensions and the locale. While one is missing, the inspection accepts a missing

@@ -378,6 +378,7 @@ TESTED_ELSEWHERE = {
     "molecule/citus/joined.yml": ("citus_auto_rebalance",),
     "molecule/redis_packages/joined.yml": ("redis_sentinel_deployments",),
     "molecule/redis_recovery/replacing.yml": ("redis_cluster_replaces",),
+    "tests/integration/citus/test_citus_results.py": ("citus_disposable_tables",),
     "tests/integration/instance/test_conversion.py": ("redis_initial_primary",),
     "tests/integration/instance/test_instance_modules.py": ("redis_packaged_modules",),
     "tests/integration/instance/test_instance_users.py": ("redis_users_policy",),

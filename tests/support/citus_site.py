@@ -114,7 +114,7 @@ class CitusSite(Site):
 
     def write(self, number):
         insert = (
-            "SET LOCAL statement_timeout = '1s'; INSERT INTO messages (conversation_id, message_id, sender_id, body) "
+            "SET statement_timeout = '1s'; INSERT INTO messages (conversation_id, message_id, sender_id, body) "
             f"SELECT n, {number}, 1, '{QUERY_SECRET}' FROM generate_series(1, {citus_load.CONVERSATIONS}, 4) n;"
             "SELECT FROM conversations WHERE conversation_id = 1 FOR UPDATE"
         )

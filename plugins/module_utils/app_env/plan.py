@@ -48,7 +48,8 @@ def plan_changes(spec: EnvSpec, state: EnvState) -> Plan:
     except edit.InvalidLine as error:
         problem = f"line {error} of {spec.path} is not a comment or KEY=value, or has unbalanced quotes"
         raise Refused(Finding("APP_ENV_UNPARSABLE", problem, "Correct that line. The file was not changed")) from None
-    if spec.host not in map(str.strip, spec.confirm) and (risks := list(_find_database_changes(spec, text, change))):
+    risks = [*_find_database_changes(spec, text, change), *database_login.find_risks(spec, text, change)]
+    if risks and spec.host not in map(str.strip, spec.confirm):
         raise Refused(*(risk.finding for risk in risks))
     env = File(
         path=state.path,

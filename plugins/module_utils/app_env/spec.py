@@ -30,6 +30,8 @@ class DatabaseLogin:
     is_missing: bool
     # The file with the owner's URLs, last, and the CA certificate that they refer to. The application reads neither.
     migration_files: list[File]
+    # {login: what it lacks, compared with the owner}. None if the database could not be read.
+    limits: dict[str, list[str]] | None = None
 
 
 @dataclass(frozen=True)

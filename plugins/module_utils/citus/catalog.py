@@ -12,10 +12,11 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Literal
 
+from ..host.access import Revocation
 from ..host.findings import Finding, Severity
-from ..host.quoting import escape_unprintable
+from ..host.quoting import escape_unprintable, quote_literal
 from ..host.records import Secret
-from . import client
+from . import client, login_limits
 from .access import ACCESS_ROLES, DATA_ROLES
 from .scram import password_matches_scram_hash
 from .spec import Connection, Presence, list_preloaded_libraries
@@ -85,6 +86,13 @@ SELECT to_json(ARRAY(
     SELECT DISTINCT pg_get_userbyid(member)::text FROM pg_auth_members
     WHERE pg_get_userbyid(roleid) IN ('{read_only}', '{read_write}') ORDER BY 1))
 """.format(**ACCESS_ROLES)
+# The users that were deleted from citus_users. `kept` is an array of the roles that the inventory names.
+_FORMER_USERS = """SELECT rolname::text FROM pg_roles r WHERE NOT rolsuper AND rolname <> ALL ({kept}) AND EXISTS (
+    SELECT FROM pg_auth_members WHERE member = r.oid AND pg_get_userbyid(roleid) IN {groups})"""
+# {such a user that can still log in: its clients}
+_FORMER_LOGINS = """SELECT rolname::text, ARRAY(
+    SELECT coalesce(host(client_addr), 'a local client') FROM pg_stat_activity WHERE usename = rolname
+        AND backend_type = 'client backend') FROM ({users} AND rolcanlogin) users"""
 # The functions and operators of ordinary users that the scripts of the extension `name` could call as the superuser.
 # A script resolves names in the schemas of its extension and of those it requires, where an overload can be a better
 # match than a built-in. PostgreSQL marks an extension as trusted if its scripts are safe from that.
@@ -167,6 +175,10 @@ class _Owner:
 class CatalogSpec(Connection, _Owner):
     users: list[User] = field(default_factory=list)
     extensions: list[Extension] = field(default_factory=list)
+    # The roles that the application logs in as. Only the coordinator has them.
+    logins: list[str] = field(default_factory=list)
+    # The application's roles and those of citus_hba, which keep their logins without an entry in citus_users.
+    other_roles: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -190,6 +202,9 @@ class CatalogState:
     added_extensions: list[str] = field(default_factory=list)
     # {missing extension: the rows of SHADOWING_OBJECTS}
     shadowing: dict[str, list[str]] = field(default_factory=dict)
+    hidden: list[login_limits.HiddenTables] = field(default_factory=list)
+    # The rows of _FORMER_LOGINS.
+    former_logins: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -203,6 +218,8 @@ class CatalogChanges:
     extensions: list[str] = field(default_factory=list)
     # Whether privileges are missing.
     grants: bool = False
+    # The users that were deleted from citus_users, and lose their login.
+    revoked: list[str] = field(default_factory=list)
 
 
 def build_grant_statements(spec: CatalogSpec) -> list[str]:
@@ -222,6 +239,31 @@ def build_grant_statements(spec: CatalogSpec) -> list[str]:
         SHOW_SHARDS,
         f"SELECT count(*) AS missing FROM ({query}) grants",
         f"DO $$ DECLARE command text; BEGIN FOR command IN {query} LOOP EXECUTE command; END LOOP; END $$",
+    ]
+
+
+def _build_former_users_query(spec: CatalogSpec) -> str:
+    names = (spec.owner, *spec.other_roles, *(user.name for user in spec.users))
+    kept = f"ARRAY[{', '.join(quote_literal(name, for_shell=False) for name in names)}]"
+    return _FORMER_USERS.format(kept=kept, groups=(*ACCESS_ROLES.values(),))
+
+
+def build_revoke_statements(spec: CatalogSpec) -> list[str]:
+    """Return the statements that lock out the users that were deleted from citus_users. Each needs its own commit."""
+    users = _build_former_users_query(spec)
+    revoke = "EXECUTE format('ALTER ROLE %I NOLOGIN PASSWORD NULL', name)"
+    return [
+        f"DO $do$ DECLARE name text; BEGIN FOR name IN {users} LOOP {revoke}; END LOOP; END $do$",
+        f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename IN ({users})",
+    ]
+
+
+def list_revocations(state: CatalogState) -> list[Revocation]:
+    alternative = "Restore its entry in citus_users, or stop its clients first."
+    return [
+        Revocation(f"revoke the login of the user {name}", alternative, clients)
+        for name, clients in sorted(state.former_logins.items())
+        if clients
     ]
 
 
@@ -245,6 +287,7 @@ def find_unsafe_extensions(state: CatalogState) -> list[Finding]:
 def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
     """Read the database's roles and extensions, and whether any privileges still have to be granted."""
     grants = build_grant_statements(spec)
+    hidden = session.fetch_rows(login_limits.HiddenTables, login_limits.HIDDEN_QUERY) if spec.logins else []
     session.execute(SHOW_SHARDS)
     extensions = session.fetch_mapping(bool, "SELECT name, installed_version IS NOT NULL FROM pg_available_extensions")
     missing = [each.name for each in spec.extensions if extensions.get(each.name) is False]
@@ -255,6 +298,8 @@ def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
         libraries=list_preloaded_libraries(session.fetch_value(str, "SHOW shared_preload_libraries")),
         added_extensions=session.fetch_column(str, ADDED_EXTENSIONS),
         shadowing={name: session.fetch_column(str, SHADOWING_OBJECTS.format(name=name)) for name in missing},
+        hidden=hidden,
+        former_logins=session.fetch_mapping(list[str], _FORMER_LOGINS.format(users=_build_former_users_query(spec))),
     )
 
 
@@ -271,6 +316,7 @@ def plan_catalog_changes(spec: CatalogSpec, state: CatalogState | None) -> Catal
         ],
         extensions=extensions,
         grants=found.lacks_grants or any(name in MISSING_EXTENSION_GRANTS for name in extensions),
+        revoked=sorted(found.former_logins),
     )
 
 
@@ -289,17 +335,18 @@ def describe_changes(changes: CatalogChanges) -> list[str]:
         *(f"create role {name}" for name in changes.access_roles),
         *(f"create or update user {name}" for name in changes.users),
         *(f"drop user {name} if it exists" for name in changes.dropped),
+        *(f"revoke the login of user {escape_unprintable(name)}" for name in changes.revoked),
         *(f"create extension {name}" for name in changes.extensions),
         *(["grant access to the application's tables and extensions"] if changes.grants else []),
     ]
 
 
 def find_undeclared_users(spec: CatalogSpec, state: CatalogState) -> list[Finding]:
-    declared = {user.name for user in spec.users}
+    declared = {*spec.other_roles, *(user.name for user in spec.users)}
     return [
         Finding(
             "CITUS_USER_UNDECLARED",
-            f"user {name} is not in citus_users and was kept",
+            f"user {name} is not in citus_users, so only its role is kept, without a login",
             "To drop it, list it with `state: absent`",
             severity=Severity.WARNING,
         )

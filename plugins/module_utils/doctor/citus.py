@@ -17,6 +17,7 @@ from ..citus.catalog import CREATED_USERS
 from ..citus.catalog_objects import QUERY, CatalogObject
 from ..citus.cluster import find_health_problems
 from ..citus.data_directory import DataDirectory
+from ..citus.login_limits import HIDDEN_QUERY, HiddenTables
 from ..citus.patroni import disconnect
 from ..citus.patroni.api import ApiError
 from ..citus.patroni.health import Group
@@ -89,6 +90,8 @@ class CitusState(service.ServiceState):
     sequences: list[SequenceUsage] = field(default_factory=list)
     # Only on a primary coordinator: the first of the objects that dumps omit.
     catalog_objects: list[CatalogObject] = field(default_factory=list)
+    # Only on a primary coordinator.
+    hidden: list[HiddenTables] = field(default_factory=list)
     # All TCP ports that the machine listens on.
     ports: list[int] = field(default_factory=list)
 
@@ -130,6 +133,7 @@ def collect_node_state(
     is_coordinator = is_primary and metadata and metadata.group == 0
     sequences = run_json_query(server, activity.SEQUENCES_QUERY) if is_coordinator else None
     omitted = run_json_query(server, CATALOG_OBJECTS_QUERY) if is_coordinator else None
+    hidden = run_json_query(server, f"SELECT json_agg(found) FROM ({HIDDEN_QUERY}) found") if is_coordinator else None
     return CitusState(
         unit=unit,
         sockets=listeners,
@@ -152,6 +156,7 @@ def collect_node_state(
         is_frozen=not current and pid.isdecimal() and "\nState:\tT" in fs.read_text_or_empty(f"/proc/{pid}/status"),
         sequences=[records.load(SequenceUsage, each) for each in sequences] if isinstance(sequences, list) else [],
         catalog_objects=records.load(list[CatalogObject], omitted or []),
+        hidden=records.load(list[HiddenTables], hidden or []),
         ports=sorted({each.port for each in sockets}),
     )
 

@@ -42,8 +42,9 @@ ELSE pg_catalog.pg_current_xact_id() IS NOT NULL END"""
 _SHARD_TEST = """SELECT count(*) FROM {table}
 WHERE nullif(current_setting('transaction_read_only'), 'off')::integer IS NOT NULL OR pg_current_xact_id() IS NULL"""
 INVALID_TEXT_REPRESENTATION = "22P02"
+# A policy may fail without the application's settings, such as its tenant.
 _TABLE_QUERY = """SELECT logicalrelid::text FROM pg_dist_partition JOIN pg_class c ON c.oid = logicalrelid
-WHERE partmethod = 'h' AND relkind = 'r' AND has_table_privilege(c.oid, 'SELECT')
+WHERE partmethod = 'h' AND relkind = 'r' AND NOT relrowsecurity AND has_table_privilege(c.oid, 'SELECT')
 AND has_schema_privilege(relnamespace, 'USAGE') ORDER BY c.oid LIMIT 1"""
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import difflib
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 UNITS = ("B", "KiB", "MiB", "GiB")
 REDIS_UNITS = {"gb": 1 << 30, "g": 10**9, "mb": 1 << 20, "m": 10**6, "kb": 1 << 10, "k": 10**3}
@@ -64,6 +64,11 @@ def format_count(number: int, word: str) -> str:
 
 
 # -- Suggest corrections for misspelled names.
+
+
+def join_names(names: Sequence[str], limit: int = 30) -> str:
+    """Return the first names, separated by commas, and the number of the others."""
+    return ", ".join(names[:limit]) + (f" and {len(names) - limit} more" if len(names) > limit else "")
 
 
 def find_closest_name(name: object, names: Iterable[str], alike: float = 0.6) -> str | None:

@@ -31,11 +31,11 @@ def acquire_lock(file: IO[str], seconds: float, interval: float, waiting_for: st
 
 
 @contextlib.contextmanager
-def hold_machine_lock(lock_name: str) -> Iterator[None]:
+def hold_machine_lock(lock_name: str, seconds: float = TIMEOUT_SECONDS, waiting_for: str = "") -> Iterator[None]:
     """Hold the named machine-wide lock for the duration of the block. Raises TimeoutError."""
     fs.makedirs(systemd.RUNTIME_DIRECTORY)
     with open_lock_file(os.path.join(systemd.RUNTIME_DIRECTORY, f"{lock_name}.lock")) as file:
-        if not acquire_lock(file, TIMEOUT_SECONDS, 0.02):
-            problem = f"another process has held {file.name} for {TIMEOUT_SECONDS} s; see `lslocks`"
+        if not acquire_lock(file, seconds, 0.02, waiting_for):
+            problem = f"another process has held {file.name} for {seconds} s; see `lslocks`"
             raise TimeoutError(Finding("HOST_LOCK_TIMEOUT", problem))
         yield

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 import shutil
 import uuid
@@ -10,7 +11,7 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from typing import IO, TypeVar
 
-from . import activity, fs, records, systemd, wait
+from . import activity, fs, lock, records, systemd, wait
 from .errors import Refused
 from .findings import Finding
 
@@ -94,9 +95,11 @@ class BackupJobRunner:
                     f"cistern.core.{self._playbook} first",
                 )
             )
-        while True:
-            if (content := self._start_backup_unit_once(operation, request)) is not None:
-                return records.load(result_type, content, ignore_unknown=True)
+        # All callers share the unit and its result file, and check mode takes no deployment lock.
+        with lock.hold_machine_lock(f"{self._unit}@{operation}", math.inf, "another run's backup job"):
+            while True:
+                if (content := self._start_backup_unit_once(operation, request)) is not None:
+                    return records.load(result_type, content, ignore_unknown=True)
 
     def _start_backup_unit_once(self, operation: str, request: object) -> object:
         """Start the backup unit once. Return the content of the result file, or None if it is for another request.

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
-from ..citus import client, cluster, errors
+from ..citus import client, cluster, errors, unlogged
 from ..citus.data_directory import read_recovery_work
 from ..citus.patroni.api import ApiError
 from ..citus.patroni.health import describe_unavailable_group, evaluate_group_health
@@ -247,8 +247,19 @@ def _query_citus(node: CitusNode, sample: _Sample) -> None:
             primary=group.leader,
             candidates=[name for name in group.candidates if name in node.members],
             min_replicas=int(node.is_strict),
+            deployment=node.connection.database,
+            unlogged=_list_unlogged_tables(node, sample) if group.leader == node.host and not problems else [],
         )
     )
+
+
+def _list_unlogged_tables(node: CitusNode, sample: _Sample) -> list[str]:
+    try:
+        with client.connect(node.connection, client.OBSERVE_TIMEOUT) as session:
+            return unlogged.select_needed(unlogged.list_used_tables(session), node.disposable_tables)
+    except errors.FAILURES as error:
+        sample.problems.append(Finding("CITUS_NODE_UNREACHABLE", errors.format_error(error), subject=node.host))
+        return []
 
 
 def _check_shard_moves(node: CitusNode) -> Iterator[Finding]:

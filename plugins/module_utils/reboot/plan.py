@@ -77,13 +77,13 @@ def plan_run(
             refuse_unconfirmed_risks(steps, machine, None, confirm)
         except LosesData as error:
             errors += error.args
-            unconfirmed.append(machine.name)
+            unconfirmed += [risk.target for step in steps for risk in step.find_risks(machine, None) if risk.target]
         planned[machine.name] = steps
         pending.remove(machine)
         groups |= _index(map(_predict_roles, _select_lasting(steps)))
-    if unconfirmed and len(names := [*confirm, *unconfirmed]) > 1:
+    if unconfirmed and len(names := dict.fromkeys([*confirm, *unconfirmed])) > 1:
         remedy = f"To accept all risks, rerun with {format_extra_variable('cistern_confirm', ','.join(names))}"
-        errors.append(Finding("REBOOT_UNCONFIRMED", "Several machines need a confirmation", remedy))
+        errors.append(Finding("REBOOT_UNCONFIRMED", "Several risks need a confirmation", remedy))
     if errors:
         raise Refused(*dict.fromkeys(errors))
     return planned
@@ -91,12 +91,16 @@ def plan_run(
 
 def _index(groups: Iterable[Group]) -> dict[tuple[str, ...], Group]:
     """Each member reports its group, and the shards of a Cluster have the same name."""
-    return {(group.product, *group.members): group for group in groups}
+    found: dict[tuple[str, ...], Group] = {}
+    for group in groups:
+        key = (group.product, *group.members)
+        found[key] = replace(group, unlogged=group.unlogged or found.get(key, group).unlogged)
+    return found
 
 
 def _predict_roles(step: SwitchOver) -> Group:
     others = [host for host in step.group.candidates if host != step.successor]
-    return replace(step.group, primary=step.successor, candidates=[*others, step.group.primary])
+    return replace(step.group, primary=step.successor, candidates=[*others, step.group.primary], unlogged=[])
 
 
 def _select_lasting(steps: Iterable[RebootStep]) -> list[SwitchOver]:

@@ -37,6 +37,7 @@ class CitusNode:
     patroni: Patroni | None = None
     # Whether commits wait while the group has no synchronous standby.
     is_strict: bool = False
+    disposable_tables: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -114,7 +115,7 @@ class Group:
     primary: str
     members: list[str]
     product: Literal["redis", "citus"] = "redis"
-    # The cistern_target of a Redis switchover.
+    # The cistern_target of a Redis switchover, or the Citus database.
     deployment: str = ""
     # The replicas that may be promoted, with the preferred one first.
     candidates: list[str] = field(default_factory=list)
@@ -127,6 +128,8 @@ class Group:
     is_persistent: bool = True
     # Whether `primary` replicates an external primary, which rules out a switchover.
     is_following: bool = False
+    # The tables that are emptied if `primary` stops. Only its own machine reports them.
+    unlogged: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -6,6 +6,7 @@ import contextlib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
+from ..citus import unlogged
 from ..citus.server.patroni import RESTART_SECONDS, STATE_SECONDS
 from ..etcd import api as etcd_api
 from ..etcd.state import Member
@@ -33,6 +34,9 @@ class SwitchOver(RebootStep):
 
     def describe(self) -> str:
         return f"switch {self.group.name} over from {self.group.primary} to {self.successor}"
+
+    def find_risks(self, spec: Machine, state: object) -> Iterator[Risk]:
+        return unlogged.find_risks(self.group.unlogged, self.group.primary, self.group.deployment)
 
     def apply(self, target: Machine) -> None:
         if self.group.product == "citus":
@@ -89,6 +93,7 @@ class Reboot(RebootStep):
             others = [host for host in group.members if host not in spec.hosts]
             if group.primary in spec.hosts:
                 yield _describe_outage(group, others, spec.name)
+                yield from unlogged.find_risks(group.unlogged, group.primary, group.deployment)
             elif len(others) - 1 < group.min_replicas:
                 setting = "min-replicas-to-write" if group.product == "redis" else "synchronous_mode_strict"
                 yield Risk(

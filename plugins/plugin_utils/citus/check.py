@@ -13,6 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.citus.restore import journal
+from ...module_utils.host.access import find_lockouts
 from ...module_utils.host.backup_repository import format_confirmation
 from ...module_utils.host.claims.spec import Claims
 from ...module_utils.host.findings import Finding, Severity
@@ -153,6 +154,7 @@ def _describe_cluster(cluster: Cluster, request: Request) -> CitusCheck:
         names=inventory.list_external_certificate_common_names(cluster.nodes),
         shared_names=inventory.list_shared_server_names(cluster.nodes),
         etcd_members=cluster.etcd_members,
+        application_logins=cluster.application_logins,
         claims={} if is_removal else claims.build_claims(cluster.nodes),
     )
 
@@ -245,6 +247,7 @@ class _Hosts:
             *errors,
             *self._find_resource_problems(self.result.claims),
             *self._find_node_errors(),
+            *self._find_lockouts(),
             *self._report_backup_probes(),
             *self._find_missing_repository(),
             *self._find_deleted_proxies(),
@@ -425,6 +428,13 @@ class _Hosts:
             for error in [*report.errors, *(observed.catalog.errors if observed.catalog else ())]:
                 yield name_hosts(error, [host])
         yield from self._find_unfinished_restores()
+
+    def _find_lockouts(self) -> list[Finding]:
+        """Return the logins in use that this run would revoke. The other operations do not apply pg_hba.conf."""
+        if self.request.operation not in ("", "citus_remove", "citus_restart", "citus_rotate", "citus_upgrade"):
+            return []
+        found = {host: each.catalog.revocations for host, each in self.observed.items() if each.catalog}
+        return find_lockouts(found, self.cluster.database, self.request.confirmed)
 
     def _find_unfinished_restores(self) -> Iterator[Finding]:
         for node in (each for each in self.cluster.nodes if each.host in self.reports):

@@ -29,6 +29,7 @@ SHARED = (
     "citus_users",
     "citus_extensions",
     "citus_tables",
+    "citus_disposable_tables",
     "citus_ca_dir",
     "citus_ca_certificate",
     "citus_ca_key",

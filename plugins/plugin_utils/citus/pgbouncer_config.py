@@ -44,11 +44,18 @@ MANAGED = {
 NEED_RESTART = ("disable_pqexec", "listen_backlog", "pkt_buf", "resolv_conf", "so_reuseport", "track_extra_parameters")
 
 
+def compute_client_limit(clients: int) -> int:
+    """Return citus.max_client_connections for a node with PgBouncer, so that one role's pool can hold `clients`.
+
+    The further sessions use the part of max_connections that is sized for other nodes, so no restart is needed.
+    """
+    return clients + OWN_SESSIONS + SPARE_CONNECTIONS
+
+
 def compute_capacity(clients: int, settings: Mapping[str, object]) -> int:
     """Return how many connections all pools together may open. `settings` are the inventory's PostgreSQL settings."""
     override = parse_integer_or_default(settings.get("citus.max_client_connections"), 0)
-    limit = override if override > 0 else clients
-    return limit - min(OWN_SESSIONS, limit // 2)
+    return override - min(OWN_SESSIONS, override // 2) if override > 0 else clients + SPARE_CONNECTIONS
 
 
 def compute_pool_size(capacity: int) -> int:

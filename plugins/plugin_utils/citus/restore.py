@@ -59,6 +59,8 @@ class Request:
     omitted: list[str] = field(default_factory=list)
     # The Unix time of the inspection. It must not change during a run, because the restore's ID depends on it.
     at: int = 0
+    # Whether the restore points are those of citus_restore_backup.
+    is_copy: bool = False
 
 
 @dataclass(frozen=True)
@@ -124,7 +126,11 @@ def plan_cluster_restore(
     )
     can_undo = not lost and all(host in disks and disks[host].has_previous for host in holders)
     repeats = request.to == LATEST and is_interrupted and can_undo
-    state = RestoreState(request.database, checked, drops, lost, omitted, restored, repeats)
+    superseded_by = ""
+    if request.to == LATEST and last and not (request.is_copy or unfinished):
+        is_replaced = point.at < last.finished_at and point.name != last.point
+        superseded_by = {FORMER: PREVIOUS}.get(last.point, last.point) if is_replaced else ""
+    state = RestoreState(request.database, checked, drops, lost, omitted, restored, repeats, superseded_by)
     return ClusterRestore(plan.nodes, [*plan.errors, *_list_refusals(plan.nodes | copies, state, request)], point)
 
 

@@ -42,6 +42,8 @@ class CitusCheck:
     coordinator: Member
     # {host: port} for the nodes that run PgBouncer.
     pgbouncer_ports: dict[str, int] = field(default_factory=dict)
+    # The owner, and the roles in the .env files.
+    application_logins: list[str] = field(default_factory=list)
     # Whether an application host polls Patroni on the coordinators.
     has_proxies: bool = False
     # The common names of externally issued certificates, which every node must accept.

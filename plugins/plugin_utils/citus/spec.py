@@ -123,6 +123,8 @@ class PgBouncer:
     capacity: int
     # citus_pgbouncer_config with the defaults, in PgBouncer's syntax.
     settings: dict[str, str]
+    # The PostgreSQL defaults that make room for the pools.
+    server_settings: dict[str, object]
 
 
 @dataclass(frozen=True)
@@ -181,6 +183,7 @@ class Node(Member):
     extensions: list[Extension]
     # citus_tables as written. module_utils/citus/tables validates and loads it.
     tables: dict[str, object]
+    disposable_tables: list[str]
     auto_rebalance: bool
     shard_move_timeout: int
     # The PostgreSQL settings of each variable in LAYERS.
@@ -369,6 +372,8 @@ class Cluster:
     etcd_members: list[EtcdMember]
     # Whether a node is also an application host.
     has_local_application: bool = False
+    # The owner, and the roles in the .env files of the application hosts.
+    application_logins: list[str] = field(default_factory=list)
 
     @property
     def members(self) -> list[Member]:
@@ -389,7 +394,10 @@ def read_cluster(inventory: Inventory) -> Cluster:
     nodes = [read_node(inventory[host]) for host in hosts]
     etcd_hosts = inventory.groups["citus_etcd"] if any(node.has_ha for node in nodes) else []
     etcd_members = [read_etcd_member(inventory[host]) for host in etcd_hosts]
-    return Cluster(nodes, etcd_members, has_local_application=not hosts.keys().isdisjoint(inventory.groups["app"]))
+    applications = inventory.groups["app"] if nodes else []
+    logins = {str(inventory[host].get("app_env_database_user") or DATA_ROLES[0]) for host in applications}
+    logins.update(node.user for node in nodes)
+    return Cluster(nodes, etcd_members, not hosts.keys().isdisjoint(applications), sorted(logins))
 
 
 def read_etcd_member(variables: HostVariables) -> EtcdMember:
@@ -413,7 +421,8 @@ def read_node(variables: HostVariables) -> Node:
     settings = patroni_config.resolve_settings(get("citus_patroni_config"))
     patroni = Patroni(get("citus_patroni_scope"), get("citus_patroni_port"), settings, get("citus_etcd_endpoints"))
     overrides = {name: value for layer in LAYERS for name, value in get(layer).items()}
-    capacity = pgbouncer_config.compute_capacity(get("citus_max_client_connections"), overrides)
+    clients = get("citus_max_client_connections")
+    capacity = pgbouncer_config.compute_capacity(clients, overrides)
     pgbouncer = PgBouncer(
         port=get("citus_pgbouncer_port"),
         pool_mode=get("citus_pgbouncer_pool_mode"),
@@ -422,6 +431,7 @@ def read_node(variables: HostVariables) -> Node:
         settings=pgbouncer_config.resolve_settings(
             get("citus_pgbouncer_config"), get("citus_pgbouncer_pool_mode"), capacity
         ),
+        server_settings={"citus.max_client_connections": pgbouncer_config.compute_client_limit(clients)},
     )
     return Node(
         host=host,
@@ -447,7 +457,7 @@ def read_node(variables: HostVariables) -> Node:
         user=get("citus_user"),
         password=get("citus_password"),
         client_networks=networks,
-        max_client_connections=get("citus_max_client_connections"),
+        max_client_connections=clients,
         hba=[records.load(HbaRule, rule) for rule in get("citus_hba")],
         users=[records.load(User, {"networks": networks, **user}) for user in get("citus_users")],
         extensions=[
@@ -455,6 +465,7 @@ def read_node(variables: HostVariables) -> Node:
             for each in (records.load(Extension, entry) for entry in get("citus_extensions"))
         ],
         tables=get("citus_tables"),
+        disposable_tables=get("citus_disposable_tables"),
         auto_rebalance=get("citus_auto_rebalance"),
         shard_move_timeout=get("citus_shard_move_timeout"),
         layers=[get(layer) for layer in LAYERS],

@@ -11,9 +11,15 @@ from .. import ansible_compat
 RUN_VARIABLES = (
     *("cistern_confirm", "cistern_target", "redis_remove_data", "citus_remove_data", "citus_upgrade_link"),
     *("redis_restore_to", "redis_restore_source", "redis_restore_families", "citus_restore_to", "citus_restore_source"),
-    *("cache_flush", "cache_event", "cache_family"),
+    *("citus_restore_replaces_source", "cache_flush", "cache_event", "cache_family"),
 )
-_SWITCHES = ("redis_remove_data", "citus_remove_data", "citus_upgrade_link", "cache_flush")
+_SWITCHES = (
+    "redis_remove_data",
+    "citus_remove_data",
+    "citus_upgrade_link",
+    "citus_restore_replaces_source",
+    "cache_flush",
+)
 
 
 def find_stored_variables(source: ansible_compat.TaskVariableSource, hosts: Iterable[str]) -> list[Finding]:

@@ -181,6 +181,7 @@ class Application(Client):
             is_default=not settings.database_user,
             is_missing=uses_data_login and bool(reported.role) and not reported.has_data_login,
             migration_files=files,
+            limits=reported.limits,
         )
 
     def _list_frozen_keys(self) -> list[str]:

@@ -22,6 +22,7 @@ class CatalogTasks:
     groups: dict[str, str]
     needs_grants: bool
     grant_statements: list[str]
+    revoke_statements: list[str]
     # {missing extension: the statement that creates it}
     extension_statements: dict[str, str]
 
@@ -37,6 +38,8 @@ def build_catalog_spec(model: ClusterModel) -> CatalogSpec | None:
         owner=node.user,
         users=[catalog.User(user.name, user.access, user.state, user.password) for user in node.users],
         extensions=[catalog.Extension(each.name, each.package) for each in node.extensions],
+        logins=model.check.application_logins if node.is_coordinator else [],
+        other_roles=[*node.application_roles, *(name for rule in node.hba for name in rule.user.split(","))],
     )
 
 
@@ -58,6 +61,7 @@ def plan_changes(model: ClusterModel) -> CatalogTasks:
         # Regardless of the inspection, because a run can create tables and views on a worker.
         needs_grants=is_writable,
         grant_statements=grant_statements,
+        revoke_statements=catalog.build_revoke_statements(spec) if spec else [],
         extension_statements={name: catalog.build_extension_statement(name) for name in changes.extensions},
     )
 

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import cached_property
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ...module_utils.citus.access import DATA_ROLES
 from ...module_utils.citus.catalog import CatalogSpec, build_grant_statements
 from ...module_utils.citus.password.spec import PasswordResult
@@ -211,6 +213,7 @@ class RestoreModel(ServerModel):
                 node.locale,
                 is_backed_up=self.is_backed_up,
                 source_dir=backup.get_local_directory(self.source) if self.source else "",
+                replaces_source=boolean(self.variables.get("citus_restore_replaces_source") or False, strict=False),
             ),
             password=node.password,
             unit=node.backup_unit,
@@ -297,6 +300,7 @@ class RestoreModel(ServerModel):
             lost=self.lost_hosts,
             omitted=self.omitted_workers,
             at=min(result.observed_at for result in self.observations.values()),
+            is_copy=self.source is not None,
         )
         journals = {host: result.journal for host, result in self.observations.items()}
         disks = {host: result.disk for host, result in self.observations.items() if result.disk}

@@ -194,6 +194,8 @@ class ServerModel(ClusterModel):
         operation = self.variables.get("__cistern_operation") or ""
         if operation == "citus_upgrade" or (operation == "citus_restart" and self.host in self.list_restart_targets()):
             return "always"
+        if operation == "citus_switchover" and self.host == self.variables.get("cistern_target"):
+            return "switchover"
         # A rotation also applies the configuration.
         return "if_needed" if self.node.may_restart and operation in ("", "citus_rotate") else "never"
 
@@ -253,19 +255,29 @@ class ServerModel(ClusterModel):
             addresses=node.bind,
             nodes=self.group_count,
             clients=node.max_client_connections,
-            layers=node.layers,
+            layers=[*([node.pgbouncer.server_settings] if node.pgbouncer else []), *node.layers],
             conf=self._describe_config_file("conf.d/50-cistern.conf", "0644"),
             files=self._list_files(),
             archive_command=self.backup.archive_command,
             repository_dir=self.backup.repository_dir,
             writable_paths=self.writable_paths,
             tls=self.tls,
-            database=Database(node.database, node.roles, node.locale, node.memberships),
+            database=Database(node.database, node.roles, node.locale, node.memberships, node.disposable_tables),
             packages=node.database_packages,
             password=node.password,
             patroni=self._describe_patroni(node.patroni) if node.patroni else None,
             peers_preload_statistics=self._find_preload_of_peers(),
+            peers_time_zone=self._find_time_zone_of_peers(),
+            group_volumes=self._list_group_volumes(),
         )
+
+    def _find_time_zone_of_peers(self) -> str | None:
+        zones = [each.time_zone for each in self.reports.values() if each.preloads_statistics is not None]
+        return next(filter(None, zones), "") if zones else None
+
+    def _list_group_volumes(self) -> dict[str, int]:
+        hosts = [each.host for each in self.members if each.is_present and each.host in self.reports]
+        return {host: size for host in hosts if (size := self.reports[host].volumes.get(host))}
 
     def _find_preload_of_peers(self) -> bool | None:
         """A new node follows the inspected nodes. Its own group comes first, which shares the setting in etcd."""
@@ -282,9 +294,10 @@ class ServerModel(ClusterModel):
         pending = [host for host in self.rolling_order if host in self.configured and self.configured[host].pending]
         statuses = (self.results.get_status(Register.CITUS_CONFIGURED, host) for host in self.play_hosts)
         has_database_drift = observation.has_database_drift(report.database, self.node.user, self.observers)
+        has_new_volume = not self._list_group_volumes().items() <= report.volumes.items()
         return Provisioning(
             needs_packages=is_present and citus_package.list_packages(self, self.node).has_drift(facts.packages),
-            needs_configuration=is_present and (report.differs or report.tls.renewal is not None),
+            needs_configuration=is_present and (report.differs or report.tls.renewal is not None or has_new_volume),
             needs_patroni=is_present and report.member is not None and not report.member.is_managed,
             may_have_new_primaries=any(result.changed for result in self.configured.values()) or bool(pending),
             is_settled=all(node.is_present and self._is_under_patroni(node) for node in self.nodes)

@@ -146,6 +146,7 @@ class RebootModel(Client):
             group=node.group or 0,
             patroni=server.patroni,
             is_strict=bool(settings and settings.synchronous_mode and settings.synchronous_mode_strict),
+            disposable_tables=node.disposable_tables,
         )
 
     def build_spec(self, phase: Literal["inspect", "vacate", "rejoin"]) -> RebootSpec:

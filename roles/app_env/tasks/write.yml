@@ -13,6 +13,7 @@
     database: postgres
     port: "{{ __app_env_coordinator.port }}"
     roles: "{{ __citus_check.roles }}"
+    limits_in: "{{ __citus_check.database }}"
     password: "{{ lookup('cistern.core.spec', 'app_env.database_password') }}"
   register: __app_env_login
   delegate_to: "{{ __app_env_coordinator.host | default(inventory_hostname) }}"

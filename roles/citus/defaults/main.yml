@@ -96,8 +96,7 @@ citus_pgbouncer: false
 citus_pgbouncer_port: 6432
 # PgBouncer's pool_mode. One of: session, transaction.
 citus_pgbouncer_pool_mode: session
-# Maximum number of connections from PgBouncer to PostgreSQL for each role. 0 selects 20 less than citus_max_client_connections, or at least a quarter
-# of it.
+# Maximum number of connections from PgBouncer to PostgreSQL for each role. 0 selects citus_max_client_connections.
 citus_pgbouncer_pool_size: 0
 # Further settings for the section [pgbouncer].
 citus_pgbouncer_config: {}
@@ -131,3 +130,5 @@ citus_ca_passphrase: ''
 citus_certificate_names: []
 # Validity of a node's certificate in days.
 citus_certificate_days: 397
+# Unlogged tables that a planned switchover, restart, reboot or upgrade may empty without a confirmation.
+citus_disposable_tables: []

@@ -238,8 +238,8 @@ argument_specs:
         default: session
       citus_pgbouncer_pool_size:
         description:
-          - Maximum number of connections from PgBouncer to PostgreSQL for each role. V(0) selects 20 less than O(citus_max_client_connections), or
-            at least a quarter of it. All pools together must leave 15 connections, or half of a limit below 30, for Cistern's own sessions.
+          - Maximum number of connections from PgBouncer to PostgreSQL for each role. V(0) selects O(citus_max_client_connections). All pools
+            together may have 5 more.
           - B(On change:) live.
         type: int
         default: 0
@@ -256,6 +256,7 @@ argument_specs:
       citus_max_client_connections:
         description:
           - Maximum number of client connections per node. About ten sessions for monitoring, backups and failover count towards it.
+            A node with PgBouncer admits 20 more, so that one role can use the whole number.
           - B(On change:) restart.
         type: int
         default: 100
@@ -276,8 +277,8 @@ argument_specs:
       citus_users:
         description:
           - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus/users.md).
-          - Removing an entry removes the user's C(pg_hba.conf) rules and keeps the role, which every run reports as
-            C(CITUS_USER_UNDECLARED). Only C(state=absent) drops it.
+          - Removing an entry revokes the user's login and closes its sessions, which needs a confirmation while the user is connected. The role
+            remains, and every run reports it as C(CITUS_USER_UNDECLARED). Only C(state=absent) drops it.
           - B(On change:) live. A new password replaces the old one at once. Open sessions continue.
         type: list
         elements: dict
@@ -317,6 +318,14 @@ argument_specs:
             and is reported, also if the whole variable is deleted. An explicit V({}) disables that report.
         type: dict
         default: {}
+      citus_disposable_tables:
+        description:
+          - Unlogged tables that a planned switchover, restart, reboot or upgrade may empty without a confirmation. Only O(citus_ha) needs this.
+          - The names have the form of those in O(citus_tables), and may contain wildcards, as in C(cache.*). A name covers the table's partitions.
+          - B(On change:) live.
+        type: list
+        elements: str
+        default: []
       citus_auto_rebalance:
         description:
           - Whether to rebalance existing shards when a worker joins. Otherwise, the worker receives only shards of new tables.
@@ -383,9 +392,9 @@ argument_specs:
           pause_workers:
             description:
               - Whether to also block commits of distributed transactions that started on a worker while a restore point is created. Otherwise, a
-                restore may contain only part of such a transaction. Citus 14.0 and later do this automatically.
+                restore may contain only part of such a transaction. Citus 14.0 and later always do this.
             type: bool
-            default: false
+            default: true
           options:
             description: Additional pgBackRest options, such as C(process-max) and C(compress-type).
             type: dict
@@ -507,6 +516,13 @@ argument_specs:
           - B(Operation argument:) applies to one run.
         type: dict
         default: {}
+      citus_restore_replaces_source:
+        description:
+          - Whether this cluster replaces the source of O(citus_restore_backup) after a disaster. It then keeps the source's pg_cron jobs active,
+            and its logins to other servers. Otherwise, the jobs are deactivated and the logins are removed.
+          - B(Operation argument:) applies to one run.
+        type: bool
+        default: false
       citus_restore_source:
         description:
           - Host name of the source cluster's coordinator, or C(<scope>-group0) if it has Patroni. Needed if the repository contains several clusters.

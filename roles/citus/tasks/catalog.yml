@@ -36,6 +36,16 @@
   loop_control:
     loop_var: __citus_name
 
+- name: Revoke the logins of the users that were deleted from citus_users
+  community.postgresql.postgresql_query:
+    query: "{{ __citus_catalog.revoke_statements }}"
+    autocommit: true
+    login_db: "{{ citus_database }}"
+    login_unix_socket: "{{ __citus_node.socket_dir }}"
+    login_port: "{{ citus_port }}"
+  changed_when: true
+  when: __citus_catalog.changes.revoked != []
+
 # Citus removes a role from its metadata only in the database where the statement runs.
 - name: Drop the users that are marked absent
   community.postgresql.postgresql_user:

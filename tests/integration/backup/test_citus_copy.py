@@ -16,14 +16,29 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.restore.node im
 from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.plugin_utils.citus import restore
-from local_citus import APPLICATION, DATABASE, LocalCitus, create_node_template
+from local_citus import APPLICATION, DATABASE, LOCAL_DDL, LocalCitus, create_node_template
 from local_citus_backups import create_point, enable_archiving, repository_of, run_job
 from local_postgres import run_as_os_user
-from messages import raises
+from messages import Message, raises
 
 pytestmark = pytest.mark.real_citus
 ROLES = ["stage_app", "stage_app_b"]
 COPY = "stage"
+OUTSIDE = (
+    "CREATE EXTENSION postgres_fdw",
+    "CREATE SERVER billing FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '1')",
+    *(
+        f"CREATE USER MAPPING FOR {user} SERVER billing OPTIONS (password 'production')"
+        for user in (APPLICATION, "PUBLIC")
+    ),
+    "CREATE FOREIGN DATA WRAPPER other",
+    "CREATE SERVER store FOREIGN DATA WRAPPER other OPTIONS (secret 'production')",
+    "CREATE SUBSCRIPTION feed CONNECTION 'host=127.0.0.1 port=1 password=production' PUBLICATION p"
+    " WITH (connect = false)",
+    "CREATE UNLOGGED TABLE sessions AS SELECT 1",
+)
+OUTSIDE_ACCESS = """SELECT umoptions::text FROM pg_user_mapping UNION ALL SELECT srvoptions::text FROM pg_foreign_server
+    UNION ALL SELECT subconninfo || ' ' || coalesce(subslotname, '') FROM pg_subscription"""
 
 
 def connect(node, database="postgres"):
@@ -44,17 +59,18 @@ def plan_latest(source, target):
     return restore.plan_cluster_restore(restore.Request("latest", nodes), repository, {}, {}).nodes
 
 
-def fetch(source, target, node, roles, **settings):
+def fetch(source, target, node, roles, replaces_source=False, **settings):
     directory = node.directory / "fetched"
     run_as_os_user("mkdir", "-p", "-m700", directory)
     request = records.dump(plan_latest(source, target)[node.name]) | {
         "directory": str(directory),
         "tablespaces": str(node.directory / "tablespaces"),
         "roles": roles,
+        "replaces_source": replaces_source,
         "source": {"conf": (source.coordinator.directory / "pgbackrest.conf").read_text()},
     }
     (node.directory / "request.json").write_text(json.dumps(request))
-    run_job(target, node, "fetch", **settings)
+    node.notes = [*map(str, run_job(target, node, "fetch", **settings).notes)]
     return directory
 
 
@@ -92,6 +108,14 @@ def production(template):
         cluster.run("citus_table")
         cluster.sql("CREATE USER analyst PASSWORD 'production'")
         cluster.sql("SELECT citus_add_secondary_node('127.0.0.1', 1, %s, %s)", cluster.workers[0].endpoint)
+        for statement in OUTSIDE:
+            cluster.sql(statement, options=f"{LOCAL_DDL} -c search_path=public")
+        if cluster.sql("SELECT 1 FROM pg_available_extensions WHERE name = 'pg_cron'"):
+            cluster.coordinator.configure(
+                {"shared_preload_libraries": "citus, pg_cron", "cron.database_name": DATABASE}
+            )
+            cluster.coordinator.restart()
+            cluster.sql("CREATE EXTENSION pg_cron; SELECT cron.schedule('0 0 30 2 *', 'SELECT')", options=LOCAL_DDL)
         back_up(cluster, "noon")
         yield cluster
 
@@ -131,6 +155,22 @@ def test_copy_has_no_login_archive_or_node_of_production(staging):
         assert "pgbackrest --" not in (node.data_dir / "postgresql.auto.conf").read_text()
         known = node.sql("SELECT nodename, nodeport FROM pg_dist_node ORDER BY groupid", database=COPY)
         assert known == [each.endpoint for each in staging.nodes]
+
+
+def test_copy_runs_no_job_and_has_no_login_to_other_servers_unless_it_replaces_production(
+    template, production, staging
+):
+    node, emptied = staging.coordinator, Message("RESTORE_UNLOGGED_TABLES_EMPTY", "sessions")
+    has_cron = production.value("SELECT to_regclass('cron.job') IS NOT NULL")
+    changed = ["jobs 1"] * has_cron + ["billing", "store", "feed"]
+    assert node.notes == [emptied, *(Message("RESTORE_COPY_DISCONNECTED", name) for name in changed)]
+    assert not re.search("production|feed", str(node.sql(OUTSIDE_ACCESS, database=COPY)))
+    assert not has_cron or node.sql("SELECT active FROM cron.job", database=COPY) == [(False,)]
+    with LocalCitus(template) as successor:
+        successor.start_worker()
+        restore_copy(production, successor, replaces_source=True, config="")
+        assert successor.coordinator.notes == [emptied]
+        assert successor.sql(OUTSIDE_ACCESS) == production.sql(OUTSIDE_ACCESS)
 
 
 def test_refuses_a_user_that_is_another_role_in_production(production, staging):

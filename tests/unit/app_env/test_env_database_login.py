@@ -83,7 +83,7 @@ def test_rejects_an_application_that_would_need_a_node_certificate(machine, has_
 def describe(directory, old, **login):
     (path := directory / ".env").touch(0o600)
     path.write_text(f"URL={old}\n")
-    login = {"is_default": True, "is_missing": False, "migration_files": [], **login}
+    login = {"is_default": True, "is_missing": False, "migration_files": [], "limits": {}, **login}
     login |= {"keys": ["URL"], "owner_roles": ROLES, "data_roles": ["cistern-data", "cistern-data_b"]}
     return {"path": str(path), "assignments": f"URL='{DATA_URL}'", "files": [], "database_login": login}
 
@@ -101,6 +101,18 @@ def test_default_replaces_no_url_of_another_user_and_names_both_choices(tmp_path
     assert not run_module("env_file", {**options, "frozen": ["URL"]})["changed"]
     run_module("env_file", describe(tmp_path, old, is_default=False))
     assert dotenv.dotenv_values(tmp_path / ".env") == {"URL": DATA_URL}
+
+
+@pytest.mark.parametrize(
+    ("limits", "named"), [({"cistern-data": ["all rows of notes"]}, "all rows of notes"), (None, "could not be read")]
+)
+def test_switch_stops_with_everything_that_the_application_would_lose(tmp_path, limits, named):
+    for is_default, code in ((True, "APP_ENV_DATABASE_USER_REQUIRED"), (False, "APP_ENV_LOGIN_LOSES_ACCESS")):
+        options = describe(tmp_path, "postgresql://chat_app_b:x@10.0.0.1/chat", is_default=is_default, limits=limits)
+        with raises(ModuleFailed, code, named, "temporary tables"):
+            run_module("env_file", options | {"host": "app1"})
+    assert run_module("env_file", options | {"host": "app1", "confirm": ["app1"]})["changed"]
+    assert run_module("env_file", describe(tmp_path, "postgresql://cistern-data_b:x@10.0.0.1/chat", limits=limits))
 
 
 @pytest.mark.parametrize("old", ["postgresql://cistern-data_b:old-secret@10.0.0.1/chat", "changeme", ""])

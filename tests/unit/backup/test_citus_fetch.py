@@ -60,7 +60,9 @@ def request(tmp_path):
 
 def test_pgbackrest_restore_targets_the_requested_restore_point(tmp_path, fake_server):
     repository = Repository("db2")
-    assert fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path)) == COUNTED["tables"]
+    assert (
+        fetch.restore_and_verify(Job(tmp_path, repository), repository, request(tmp_path)).tables == COUNTED["tables"]
+    )
     [(command, *options)] = repository.calls
     assert command == "restore" and sorted(options) == [
         f"--pg1-path={tmp_path}/restored",

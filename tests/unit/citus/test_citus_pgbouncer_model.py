@@ -42,7 +42,7 @@ def test_pgbouncer_unit_replaces_the_packaged_unit_and_reloads_when_the_certific
     assert "/etc/ssl/cistern-citus/node.crt" in own["reloads"]
     config, _hba, _script, unit, _checker = (citus_specs.render(variables, [file]) for file in args["files"])
     assert (
-        "default_pool_size = 80\n" in config and "max_db_connections = 85\n" in config and "\nUser=postgres\n" in unit
+        "default_pool_size = 100\n" in config and "max_db_connections = 105\n" in config and "\nUser=postgres\n" in unit
     )
 
 
@@ -140,10 +140,10 @@ def test_pgbouncer_port_admits_the_networks_of_all_its_roles():
     [
         ({"citus_max_client_connections": 1}, False),
         ({"citus_config": {"citus.max_client_connections": 30}}, False),
-        ({"citus_pgbouncer_pool_size": 85, "citus_pgbouncer_config": {"reserve_pool_size": 50}}, False),
-        ({"citus_pgbouncer_pool_size": 86}, True),
+        ({"citus_pgbouncer_pool_size": 105, "citus_pgbouncer_config": {"reserve_pool_size": 50}}, False),
+        ({"citus_pgbouncer_pool_size": 106}, True),
         ({"citus_pgbouncer_pool_size": 80, "citus_config": {"citus.max_client_connections": 80}}, True),
-        ({"citus_pgbouncer_config": {"max_db_connections": 86}}, True),
+        ({"citus_pgbouncer_config": {"max_db_connections": 106}}, True),
         ({"citus_pgbouncer_config": {"max_db_connections": None}}, True),
     ],
 )

@@ -1,5 +1,6 @@
 """A new cluster preloads pg_stat_statements, and the default changes nothing in a cluster that is in use."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -67,3 +68,23 @@ def test_major_upgrade_keeps_the_choice(root: Path, installed: str, expected: tu
 def test_existing_data_without_a_settings_file_is_not_a_new_cluster(root: Path) -> None:
     (root / "data/base/16384").mkdir(parents=True)
     assert compute(root) == ("citus", None)
+
+
+def compute_twice(root: Path, **options: object) -> dict[str, object]:
+    """Return the settings, and check that an inspection, which knows no peers, finds the same file."""
+    known = {"conf": {"path": f"{root}/15/citus/conf.d/50-cistern.conf", "content": ""}, "data_dir": f"{root}/data"}
+    request = build_spec(**known, **options)
+    desired = add_settings(request, 1024, 2, None)
+    install(root, desired.conf.content)
+    assert add_settings(replace(request, peers_time_zone=None), 1024, 2, None).conf == desired.conf
+    return desired.settings
+
+
+@pytest.mark.parametrize(
+    ("installed", "peers", "expected"),
+    [("", None, "UTC"), ("", "Asia/Tokyo", "Asia/Tokyo"), ("", "", None), (OLD, "UTC", None)],
+)
+def test_only_a_new_node_gets_a_time_zone(root: Path, installed: str, peers: str | None, expected: str | None) -> None:
+    if installed:
+        install(root, installed)
+    assert compute_twice(root, peers_time_zone=peers).get("timezone") == expected

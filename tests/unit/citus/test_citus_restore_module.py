@@ -29,6 +29,7 @@ NODE = {
     "locale": "en_US.UTF-8",
     "is_backed_up": True,
     "source_dir": "",
+    "replaces_source": False,
 }
 PLAN = {"point": "noon", "label": "20261128-110000F"}
 UNIT = "cistern-citus-backup-citus"

@@ -142,12 +142,15 @@ def test_worker_process_settings_scale_with_cores_and_nodes(cores, nodes, querie
 def test_renders_all_settings_for_a_host_with_4_gb_of_memory_and_2_cores():
     found = compute_all()
     assert citus_settings.render_settings(found).splitlines() == [
+        "autovacuum_work_mem = '64MB'",
         "checkpoint_completion_target = 0.9",
         "citus.local_hostname = '10.0.0.1'",
         "citus.max_background_task_executors = 4",
         "citus.max_client_connections = 100",
         "citus.max_shared_pool_size = 100",
         f"citus.node_conninfo = '{found['citus.node_conninfo']}'",
+        "citus.propagate_set_commands = local",
+        "client_connection_check_interval = '2s'",
         "effective_cache_size = '3072MB'",
         "effective_io_concurrency = 200",
         "listen_addresses = '127.0.0.1, 10.0.0.1'",

@@ -26,14 +26,15 @@ def main(job: Job) -> FetchResult:
             raise BackupFailed(
                 Finding("RESTORE_REQUEST_MISSING", "this job has no restore request; only a restore can start it")
             )
-        tables = restore_and_verify(job, open_repository(job, request.source, request.stanza), request)
+        restored = restore_and_verify(job, open_repository(job, request.source, request.stanza), request)
+    tables = restored.tables
     counts = f"{len(tables)} tables, {sum(tables.values())} rows"
     text = f"restored this node's data to restore point {request.point}: {counts}"
-    return FetchResult(Finding.step("RESTORE_FETCH", text), tables)
+    return FetchResult(Finding.step("RESTORE_FETCH", text), tables, restored.notes)
 
 
-def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) -> dict[str, int]:
-    """Restore a backup into the requested directory, recover it in a temporary server and return {table: row count}."""
+def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) -> RestoredData:
+    """Restore a backup into the requested directory, recover it in a temporary server and inspect it."""
     config, directory, point = job.config, request.directory, request.point
     options = [f"--pg1-path={directory}", f"--set={request.label}", f"--tablespace-map-all={request.tablespaces}"]
     options += ["--target-action=promote"]
@@ -57,6 +58,7 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
             is_foreign = bool(request.source) or database != config.deployment
             if request.roles and (is_foreign or not foreign.has_role(trial, request.roles[0])):
                 foreign.take_over(trial, database, request.roles)
+                restored.notes.extend([] if request.replaces_source else foreign.disconnect(trial))
             if request.addresses:
                 trial.reconfigure_restored_node(request.addresses)
             if joins_group:
@@ -68,7 +70,7 @@ def restore_and_verify(job: Job, pgbackrest: PgBackRest, request: FetchRequest) 
         raise BackupFailed(
             Finding("RESTORE_QUERY_FAILED", f"cannot query the restored server: {errors.format_error(error)}")
         ) from error
-    return restored.tables
+    return restored
 
 
 def _name_timeline(pgbackrest: PgBackRest, request: FetchRequest) -> str:

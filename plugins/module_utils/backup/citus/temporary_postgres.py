@@ -13,12 +13,13 @@ import re
 import signal
 import subprocess
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
-from ...citus import client, errors
+from ...citus import client, errors, unlogged
 from ...citus.spec import SUPERUSER, Connection, strip_public_schema
 from ...host import fs, wait
 from ...host.findings import Finding
+from ...host.formatting import join_names
 from ..errors import BackupFailed
 
 # Settings that pgBackRest writes to postgresql.auto.conf for recovery only.
@@ -73,6 +74,8 @@ class RestoredData:
     # {table: row count}
     tables: dict[str, int]
     missing_shards: list[str]
+    # The differences from the data that was backed up.
+    notes: list[Finding] = field(default_factory=list)
 
 
 class TemporaryServer:
@@ -193,12 +196,16 @@ class TemporaryServer:
                     # COPY bypasses the planner. Planning a query would run the functions in index expressions.
                     tables[name] = tables.get(name, 0) + session.execute(f"COPY {table.name} TO '/dev/null'")
             group = session.fetch_value(int, "SELECT groupid FROM pg_catalog.pg_dist_local_group")
+            # The coordinator has every table's definition.
+            emptied = [] if group else unlogged.list_tables(session)
+        problem = f"backups lack the rows of unlogged tables, so these come back empty: {join_names(emptied)}"
+        notes = [Finding("RESTORE_UNLOGGED_TABLES_EMPTY", problem).as_warning()] if emptied else []
         missing = [
             f"{strip_public_schema(shard.table)}_{number}"
             for number, shard in shards.items()
             if shard.is_local and number not in found
         ]
-        return RestoredData(group, tables, missing if found else [])
+        return RestoredData(group, tables, missing if found else [], notes)
 
 
 def _disable_subscriptions(session: client.Session) -> None:

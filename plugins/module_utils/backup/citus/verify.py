@@ -85,6 +85,6 @@ def _run_test_restore(job: Job, directory: str, backup: BaseBackup, point: str =
     fs.rmtree(directory, ignore_errors=True)
     for path in (request.directory, request.tablespaces):
         fs.makedirs(path, mode=0o700)
-    tables = restore_and_verify(job, job.pgbackrest, request)
+    tables = restore_and_verify(job, job.pgbackrest, request).tables
     target = f" to {point}" if point else ""
     return f"test restore of {backup.label}{target} succeeded: {len(tables)} tables, {sum(tables.values())} rows"

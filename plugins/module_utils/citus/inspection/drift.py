@@ -14,7 +14,7 @@ from ...host.errors import LosesData, Refused
 from ...host.findings import format_all
 from ...host.safety import describe_steps, refuse_unconfirmed_risks
 from ...units.drift import Drift, observe_host
-from .. import catalog, client, cluster, coverage, errors, health, lock_waits
+from .. import catalog, client, cluster, coverage, errors, health, lock_waits, login_limits
 from ..data_directory import is_mount_point
 from ..nodes.apply import plan_safe_changes
 from ..nodes.observe import observe_nodes, use_current_primaries
@@ -27,7 +27,14 @@ from ..server.apply import FAILURES, describe_failure
 from ..server.identity import list_installed_clusters, read_pgbouncer_port
 from ..server.observe import Server, find_host_problems, inspect_server, is_on_network_file_system, read_superuser_uid
 from ..server.patroni import Patroni
-from ..server.plan import check_etcd_hosts, check_pause, is_open_to_proxies, list_warnings, plan_server_changes
+from ..server.plan import (
+    check_etcd_hosts,
+    check_pause,
+    is_open_to_proxies,
+    list_warnings,
+    plan_server_changes,
+    predict_role_change,
+)
 from ..server.spec import ServerSpec
 from ..server.state import ServerState
 from ..tables.observe import observe_tables
@@ -86,6 +93,7 @@ def describe_node(server: Server) -> NodeDrift:
     spec, state = server.spec, server.state
     member = _describe_group_member(state) if spec.patroni else None
     archive_mode = state.running.settings.get("archive_mode") if state.running else None
+    time_zone = state.running.settings.get("TimeZone") if state.running else None
     report = NodeDrift(
         differs=True,
         errors=find_host_problems(spec),
@@ -101,6 +109,8 @@ def describe_node(server: Server) -> NodeDrift:
         postgres_uid=read_superuser_uid(),
         awaits_archiving=bool(spec.archive_command and archive_mode and archive_mode.setting == "off"),
         preloads_statistics=preload.has_library(preload.read_installed_settings(spec)),
+        time_zone=time_zone.setting if time_zone else "",
+        volumes=spec.group_volumes,
         admits_proxies=is_open_to_proxies(spec, state),
         pgbouncer_port=read_pgbouncer_port(spec.cluster),
         package_sources=re.findall(r"^URIs: (.*)", fs.read_text_or_empty(SOURCES_FILE), re.MULTILINE),
@@ -112,7 +122,7 @@ def describe_node(server: Server) -> NodeDrift:
         report = replace(report, health=Patroni(server).find_group_problems() if is_leader else [])
     try:
         steps = plan_server_changes(spec, state)
-        refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
+        refuse_unconfirmed_risks([*steps, *predict_role_change(spec, state)], spec, state, spec.confirm)
     except Refused as refusal:
         return replace(report, refused=list(refusal.args))
     if (moved := check_etcd_hosts(spec, state)) and _is_etcd_available(server):
@@ -194,14 +204,14 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
             differs=bool(spec.users or spec.extensions), changes=catalog.plan_catalog_changes(spec, None)
         )
     changes = catalog.plan_catalog_changes(spec, state)
+    undeclared = [*catalog.find_undeclared_users(spec, state), *catalog.find_undeclared_extensions(spec, state)]
     return CatalogDrift(
         differs=changes != catalog.CatalogChanges(),
-        notes=format_all(
-            [*catalog.find_undeclared_users(spec, state), *catalog.find_undeclared_extensions(spec, state)]
-        ),
+        notes=format_all([*undeclared, *login_limits.describe_hidden_tables(state.hidden, spec.logins)]),
         changes=changes,
         errors=[*catalog.find_unavailable_extensions(spec, state), *catalog.find_unsafe_extensions(state)],
         libraries=state.libraries,
+        revocations=catalog.list_revocations(state),
     )
 
 

@@ -7,6 +7,7 @@ from typing import Literal
 
 from ...etcd.spec import EtcdSpec
 from ...etcd.state import Member
+from ...host.access import Revocation
 from ...host.certificate import CertificateState
 from ...host.findings import Finding
 from ...units.drift import Drift, HostObservation
@@ -80,6 +81,10 @@ class NodeDrift(Drift):
     awaits_archiving: bool = False
     # Whether the installed settings preload pg_stat_statements. None if there are none.
     preloads_statistics: bool | None = None
+    # Empty unless the server is running.
+    time_zone: str = ""
+    # {member of the group: size of its volume in MB}, as far as this node has a record of the others.
+    volumes: dict[str, int] = field(default_factory=dict)
     # Whether Patroni's installed configuration is open to the proxies.
     admits_proxies: bool = False
     # The port of the installed PgBouncer service.
@@ -112,6 +117,7 @@ class CatalogDrift(Drift):
     errors: list[Finding] = field(default_factory=list)
     # The libraries that the running server has preloaded. None if the database cannot be read.
     libraries: list[str] | None = None
+    revocations: list[Revocation] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 
 from ...host import wait
 from ...host.safety import refuse_unconfirmed_risks
 from ...host.steps import require_convergence
-from .. import advisory_locks, client, errors
+from .. import advisory_locks, client, errors, login_limits
 from .observe import Role, list_client_sessions, read_roles
 from .plan import determine_rotation, plan_password_changes
 from .spec import PasswordResult, PasswordSpec, select_data_role
@@ -26,6 +27,7 @@ def run_phase(spec: PasswordSpec, check_mode: bool, begin_changes: Callable[[], 
                 role=rotation.active if rotation else "",
                 is_primary=not session.is_in_recovery(),
                 has_data_login=bool(rotation and rotation.has_data_login),
+                limits=login_limits.read_limits(replace(spec, database=spec.limits_in)) if spec.limits_in else None,
             )
     if spec.phase == "wait":
         return PasswordResult(old_connections=[] if check_mode else wait_until_old_role_is_unused(spec))

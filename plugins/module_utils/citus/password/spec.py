@@ -38,6 +38,7 @@ class PasswordSpec(Connection, _Login):
     nodes: list[str] = field(default_factory=list)
     grace_seconds: int = 0
     restarted: bool = False
+    limits_in: str = ""
 
 
 @dataclass(frozen=True)
@@ -62,6 +63,7 @@ class PasswordResult:
     role: str = ""
     is_primary: bool = False
     has_data_login: bool = False
+    limits: dict[str, list[str]] | None = None
     old_connections: list[str] = field(default_factory=list)
 
 

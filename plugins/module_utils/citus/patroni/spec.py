@@ -11,7 +11,7 @@ from ...host.findings import Finding
 # A line of a coordinator's Patroni configuration. It lets a later run notice that the proxies have left the inventory.
 PROXY_COMMENT = "# The application hosts' proxies (citus_proxy_port) query this API."
 
-Restart = Literal["never", "if_needed", "always"]
+Restart = Literal["never", "if_needed", "always", "switchover"]
 
 
 @dataclass(frozen=True)
@@ -61,7 +61,7 @@ class PatroniSpec:
     # Whether this node holds or creates the group's data. Irrelevant once Patroni manages the node.
     is_primary: bool
     is_moving_shards: bool
-    # Whether this run restarts the node.
+    # Whether this run restarts the node, or requests its replacement from another member.
     restart: Restart = "never"
 
     def describe_pause(self, host: str, consequence: str = "") -> Finding:

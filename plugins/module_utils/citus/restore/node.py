@@ -101,15 +101,17 @@ class Restore:
             locale=self.spec.node.locale,
             roles=self.spec.node.roles,
             source=self.spec.source,
+            replaces_source=self.spec.node.replaces_source,
         )
         for path in (request.directory, request.tablespaces):
             fs.makedirs(path)
             fs.set_attributes(path, fs.get_owner(SUPERUSER), 0o700)
-        tables = self.programs.run_backup_operation("fetch", FetchResult, request).tables
+        fetched = self.programs.run_backup_operation("fetch", FetchResult, request)
+        tables = fetched.tables
         with contextlib.suppress(OSError):  # It is not empty if the node has tablespaces.
             fs.rmdir(request.tablespaces)
         self._save_as_fetched(replace(self.journal, tables=tables))
-        self.notes.append(f"restored {len(tables)} tables with {sum(tables.values())} rows")
+        self.notes += [f"restored {len(tables)} tables with {sum(tables.values())} rows", *fetched.notes]
         if plan.has_damaged_pages:
             problem = f"the backup {plan.label} has pages with invalid checksums, and no other one reaches {plan.point}"
             remedy = 'See "Damaged pages" in docs/recovery/citus-recovery.md'

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass, field
 
+from ...host.findings import Finding
 from ...host.programs import JobResult
 
 # With a timestamp, the name of the restore point that a restore creates of the data that it replaces.
@@ -129,12 +130,15 @@ class FetchRequest:
     # The names that the application's login roles must have. A test restore renames nothing.
     roles: list[str] = field(default_factory=list)
     source: dict[str, str] = field(default_factory=dict, repr=False)
+    # Whether another cluster's data keeps its jobs and its logins to other servers.
+    replaces_source: bool = False
 
 
 @dataclass(frozen=True)
 class FetchResult(JobResult):
     # {table: row count}
     tables: dict[str, int]
+    notes: list[Finding] = field(default_factory=list)
 
 
 @dataclass(frozen=True)

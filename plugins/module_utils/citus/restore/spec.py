@@ -30,6 +30,8 @@ class RestoreNode:
     is_backed_up: bool = True
     # The directory of a citus_restore_backup of type posix.
     source_dir: str = ""
+    # citus_restore_replaces_source
+    replaces_source: bool = False
 
 
 @dataclass(frozen=True)

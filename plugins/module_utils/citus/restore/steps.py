@@ -41,6 +41,8 @@ class RestoreState:
     restored: str = ""
     # Whether the request is `latest`, and the run of that restore was interrupted while it can still be undone.
     repeats_interrupted_run: bool = False
+    # The target of the last restore, if the request is `latest` and selects other data from before that restore.
+    superseded_by: str = ""
 
 
 @dataclass(frozen=True)
@@ -166,6 +168,13 @@ class ReplaceData(RestoreStep):
                 "from before the first one.",
                 "Finish the interrupted run with cistern.core.citus.",
                 state.database,
+            )
+        elif state.superseded_by:
+            yield Risk(
+                "RESTORE_LATEST_REPLACED",
+                f"latest selects {self.plan.point}, which precedes the last restore (to {state.superseded_by}), so it "
+                "would bring back the data that this restore replaced.",
+                "Set citus_restore_to to the name of the restore point that you need.",
             )
         drop = state.shrunk.get(self.plan.point)
         if drop and not self.plan.is_resumed:

@@ -15,14 +15,14 @@ from ...host.facts import read_memory_mb
 from ...host.findings import Finding
 from ...host.sandbox import Process, copy_input, create_scratch_directory
 from ...host.startup import StartCheck, describe_key_pair, list_pending
-from .. import access, client, cluster, sandbox
+from .. import access, client, cluster, sandbox, unlogged
 from ..data_directory import inspect_data_directory, read_postmaster_status
 from ..password.observe import read_roles
 from ..password.plan import determine_rotation
 from ..patroni import disconnect
 from ..patroni.spec import format_unit_name
 from ..spec import SUPERUSER, Connection
-from . import preload, settings, startup, validate
+from . import preload, settings, shared_defaults, startup, validate
 from .spec import BASE_LOCALE, DesiredServer, ServerRequest, ServerSpec
 from .state import (
     STANDBY_LIMITS,
@@ -81,14 +81,16 @@ def inspect_server(request: ServerSpec, may_rotate: bool) -> Server:
 
 def add_settings(request: ServerSpec, memory_mb: int, cores: int, version: tuple[int, int] | None) -> DesiredServer:
     """Return the request with the settings for this machine, which follow the header in `conf`."""
-    request = preload.apply_default(request, preload.read_installed_settings(request))
+    installed = preload.read_installed_settings(request)
+    request = shared_defaults.apply_time_zone(preload.apply_default(request, installed), installed)
+    volumes = shared_defaults.list_volumes(request, installed)
     # Before the installation, assume the newest minor release.
-    volume = fs.statvfs(request.data_dir)
-    volume_mb = volume.f_blocks * volume.f_frsize >> 20
-    machine = settings.Machine(memory_mb, cores, version or (int(request.version), 99), volume_mb)
+    machine = settings.Machine(memory_mb, cores, version or (int(request.version), 99), min(volumes.values()))
     values = settings.compute_settings(request, machine)
-    conf = request.conf.with_text((request.conf.text or "") + settings.render_settings(values))
-    return replace(DesiredServer(**vars(request)), conf=conf, settings=values)
+    text = (request.conf.text or "") + shared_defaults.render_volumes(volumes) + settings.render_settings(values)
+    return replace(
+        DesiredServer(**vars(request)), conf=request.conf.with_text(text), settings=values, group_volumes=volumes
+    )
 
 
 def _add_sandbox(spec: DesiredServer) -> DesiredServer:
@@ -187,6 +189,8 @@ def _add_running_server(spec: DesiredServer, state: ServerState) -> ServerState:
             database = replace(_add_extensions(session, database), corrections=[c.description for c in corrections])
             is_moving = bool(spec.patroni and database.library and not running.is_standby and is_moving_shards(session))
             patroni = replace(state.patroni, is_moving_shards=is_moving)
+            if spec.patroni and database.library and not running.is_standby:
+                state = replace(state, unlogged=unlogged.list_used_tables(session))
             state = replace(state, metadata=cluster.read_metadata(session), patroni=patroni)
     # A directory's time changes with its content.
     paths = [file.path for file in (spec.conf, *spec.files) if file.text is not None]

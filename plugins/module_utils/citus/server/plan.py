@@ -17,6 +17,7 @@ from .steps import (
     CreateCluster,
     CreateStandby,
     InstallCertificate,
+    LeavePrimaryRole,
     PendingRestart,
     Reload,
     RemoveFile,
@@ -211,11 +212,19 @@ def check_pause(spec: DesiredServer, state: ServerState) -> Finding | None:
     patroni, running = spec.patroni, state.running
     if not (patroni and running and state.patroni.is_running and state.patroni.settings.get("pause")):
         return None
-    reasons = [] if patroni.restart == "never" else find_restart_reasons(spec, state)
+    reasons = [] if patroni.restart in ("never", "switchover") else find_restart_reasons(spec, state)
     if patroni.restart == "always" and not running.is_standby:
         reasons = ["requested"]
     consequence = f", but {spec.host} must restart ({', '.join(reasons)})"
     return patroni.describe_pause(spec.host, consequence) if reasons else None
+
+
+def predict_role_change(spec: DesiredServer, state: ServerState) -> list[ServerStep]:
+    """Return a step if a later task of this run hands the node over to Patroni, restarts it or replaces it."""
+    if not spec.patroni:
+        return []
+    is_due = {"if_needed": bool(find_restart_reasons(spec, state)) or not state.patroni.is_managed, "never": False}
+    return [LeavePrimaryRole()] if is_due.get(spec.patroni.restart, True) else []
 
 
 def _plan_patroni_steps(cluster: str, spec: PatroniSpec, state: PatroniState) -> list[ServerStep]:

@@ -57,7 +57,7 @@ class Machine:
     cores: int
     # (major, minor) of the installed server.
     version: tuple[int, int]
-    # The total size of the data directory's file system.
+    # The total size of the data directory's file system, or of the smallest one among a primary and its standbys.
     volume_mb: int = 128 * GB
 
 
@@ -118,6 +118,10 @@ def compute_default_settings(
         **limits,
         **_compute_background_worker_settings(machine.cores, nodes),
         **({**compute_patroni_parameters(nodes, clients, []), **FAILOVER_SETTINGS} if has_patroni else {}),
+        # Otherwise the workers ignore SET LOCAL, such as the tenant of a row-level security policy.
+        "citus.propagate_set_commands": "local",
+        # Otherwise the statement of a killed client runs to its end, with its locks.
+        "client_connection_check_interval": "2s",
         "checkpoint_completion_target": 0.9,
         **_compute_wal_settings(machine.volume_mb),
         "random_page_cost": 1.1,
@@ -167,15 +171,21 @@ def _compute_memory_settings(total: int, clients: int) -> dict[str, str]:
         "shared_buffers": _format_megabytes(max(128, total // 4)),
         "effective_cache_size": _format_megabytes(max(64, total * 3 // 4)),
         "maintenance_work_mem": _format_megabytes(min(2 * GB, max(64, total // 16))),
+        # Otherwise each of the three autovacuum workers may use maintenance_work_mem.
+        "autovacuum_work_mem": _format_megabytes(min(GB, max(64, total // 64))),
         # A distributed query uses several backends, each of which may sort.
         "work_mem": _format_megabytes(min(64, max(4, total // 4 // max(1, clients // 4)))),
     }
 
 
+def round_down_volume(megabytes: int) -> int:
+    """The total size varies on ZFS and Btrfs. Rounding down to a power of two keeps the settings stable."""
+    return 1 << (max(megabytes, 256).bit_length() - 1)
+
+
 def _compute_wal_settings(volume_mb: int) -> dict[str, str]:
     """Return limits for the WAL that fit the volume, so that the slot of a stalled standby or move cannot fill it."""
-    # The total size varies on ZFS and Btrfs. Rounding down to a power of two keeps the settings stable.
-    volume = 1 << (max(volume_mb, 256).bit_length() - 1)
+    volume = round_down_volume(volume_mb)
     # PostgreSQL applies the slots' limit only at a checkpoint, which max_wal_size triggers.
     between_checkpoints = min(4 * GB, volume // 4)
     return {

@@ -25,6 +25,8 @@ class Database:
     locale: str = BASE_LOCALE
     # {role that Cistern manages: the roles of which it may be a member}
     memberships: dict[str, list[str]] = field(default_factory=dict)
+    # citus_disposable_tables
+    disposable_tables: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -57,6 +59,10 @@ class ServerSpec:
     writable_paths: list[str] | None = None
     # Whether the nodes that are already installed preload pg_stat_statements. None if no such node is known.
     peers_preload_statistics: bool | None = None
+    # Their time zone, or "" if they are stopped. None if no such node is known.
+    peers_time_zone: str | None = None
+    # {inspected member of the node's group: size of its volume in MB}
+    group_volumes: dict[str, int] = field(default_factory=dict)
 
     @property
     def name(self) -> str:

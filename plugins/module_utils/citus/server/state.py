@@ -140,6 +140,8 @@ class ServerState:
     has_locale: bool = True
     start: StartCheck = field(default_factory=StartCheck)
     logrotate_timer: UnitState = field(default_factory=UnitState)
+    # The unlogged tables with data on this node, if it is a primary with high availability.
+    unlogged: list[str] = field(default_factory=list)
 
 
 def is_cloned_by_patroni(spec: ServerSpec, state: ServerState) -> bool:

@@ -12,7 +12,7 @@ from ...host.interruption import require_active_run
 from ...host.lock import hold_machine_lock
 from ...host.safety import HARMLESS, Effect, Hazard, Risk, Step
 from ...host.steps import CertificateStep, FileStep
-from .. import sandbox
+from .. import sandbox, unlogged
 from ..membership import REBUILD
 from ..patroni import disconnect
 from ..spec import SUPERUSER
@@ -250,6 +250,27 @@ class Reload(_ClusterStep):
         control.reload_or_roll_back(target)
 
 
+def find_unlogged_risks(spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
+    tables = unlogged.select_needed(state.unlogged, spec.database.disposable_tables)
+    return unlogged.find_risks(tables, spec.host, spec.database.name)
+
+
+@dataclass(frozen=True)
+class LeavePrimaryRole(ServerStep):
+    """Stands for a later task's switchover, restart or takeover, so that the run stops before any change."""
+
+    code, hazard = "CITUS_SWITCHOVER", Hazard(Effect.DESTROYS_DATA)
+
+    def describe(self) -> str:
+        return "let Patroni start the primary as a standby"
+
+    def find_risks(self, spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
+        return find_unlogged_risks(spec, state)
+
+    def apply(self, target: Server) -> None:
+        """Do nothing, because the later task makes the change."""
+
+
 @dataclass(frozen=True)
 class Restart(_ClusterStep):
     code = "UNIT_RESTART"
@@ -261,6 +282,7 @@ class Restart(_ClusterStep):
 
     def find_risks(self, spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
         yield from state.start.list_risks(spec.host)
+        yield from find_unlogged_risks(spec, state) if state.patroni.is_managed else ()
         if spec.patroni and spec.patroni.is_moving_shards and state.running and not state.running.is_standby:
             yield Risk(
                 "CITUS_SHARD_MOVE_RUNNING",

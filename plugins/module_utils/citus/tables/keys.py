@@ -11,6 +11,12 @@ from ..spec import strip_public_schema
 from .observe import Distribution, ForeignKey, TablesState
 from .spec import Table
 
+# Follows each suggestion of undistribute_table() or alter_distributed_table(), which end with DROP TABLE ... CASCADE.
+RECREATES_TABLE = (
+    "That call drops objects that depend on the table, with only a notice: functions, other tables' policies, and "
+    "columns of its row type. Compare `pg_dump --schema-only` before and after it, and create them again"
+)
+
 
 @dataclass(frozen=True)
 class Group:
@@ -179,6 +185,7 @@ def _check_citus_managed_local_table(name: str, state: TablesState) -> Iterator[
             f"{strip_public_schema(name)} is a local table that Citus added to its "
             "metadata because of a foreign key; to undo that, run SELECT "
             f"undistribute_table({quote_regclass(name, state)}, cascade_via_foreign_keys := true), then rerun",
+            RECREATES_TABLE,
         )
 
 

@@ -147,6 +147,7 @@ def _find_differences_from_inventory(
             "CITUS_TABLE_TYPE_MISMATCH",
             f"table {strip_public_schema(name)} is {kind}, but is declared as "
             f"{table.type} in citus_tables; to make it a local table, run {undo}{again}",
+            keys.RECREATES_TABLE,
         )
         return
     if table.type == "distributed":
@@ -164,6 +165,7 @@ def _find_differences_in_distribution(
             f"but citus_tables declares the column {table.column}; to redistribute the table, run SELECT "
             f"alter_distributed_table({quote_regclass(name, state)}, distribution_column := "
             f"{quote_literal(table.column or '', for_shell=False)})",
+            keys.RECREATES_TABLE,
         )
     group = groups[name]
     first = _find_distributed_table_in_colocation_group(group.head, groups, state) or name
@@ -174,6 +176,7 @@ def _find_differences_in_distribution(
             f"citus_tables declares {group.shards}; to change the shard count, run SELECT "
             f"alter_distributed_table({quote_regclass(name, state)}, shard_count := {group.shards}, "
             "cascade_to_colocated := true)",
+            keys.RECREATES_TABLE,
         )
     if name != first and state.tables[first].colocation != current.colocation:
         yield Finding(
@@ -182,6 +185,7 @@ def _find_differences_in_distribution(
             "citus_tables declares them as colocated; to colocate them, run SELECT "
             f"alter_distributed_table({quote_regclass(name, state)}, colocate_with := "
             f"{quote_regclass(first, state)})",
+            keys.RECREATES_TABLE,
         )
     elif name == first and not group.default:
         yield from _find_unwanted_colocation(name, groups, state)
@@ -198,6 +202,7 @@ def _find_unwanted_colocation(name: str, groups: Mapping[str, Group], state: Tab
                 f"{strip_public_schema(other)} is colocated with {strip_public_schema(name)}, but citus_tables "
                 "puts them in different colocation groups; to separate them, run SELECT "
                 f"alter_distributed_table({quote_regclass(other, state)}, colocate_with := 'none')",
+                keys.RECREATES_TABLE,
             )
 
 
@@ -280,8 +285,7 @@ def find_undeclared_tables(tables: Mapping[str, Table], state: TablesState) -> I
         yield Finding(
             "CITUS_TABLE_UNDECLARED",
             f"these tables are not in citus_tables and stay distributed: {', '.join(names)}",
-            "List them there, or make each a local table with SELECT undistribute_table('<schema>.<table>'). If the "
-            "application distributes all tables itself, set `citus_tables: {}`",
+            "List them there. If your migrations distribute all tables, set `citus_tables: {}`",
         ).as_warning()
 
 

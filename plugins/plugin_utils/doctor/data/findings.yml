@@ -514,6 +514,7 @@ __doctor_findings:
   CITUS_RESTARTED: {severity: warning, topic: Database, means: systemd restarted the service after a failure}
   CITUS_ROLE_PRIVILEGED: {severity: warning, topic: Database, means: a role has an attribute or a membership that the inventory does not declare}
   CITUS_USER_UNDECLARED: {severity: warning, topic: Database, means: a user was deleted from citus_users but still exists}
+  CITUS_ROWS_HIDDEN: {severity: warning, topic: Database, means: row-level security hides every row of a table from the application's login}
   CITUS_OBJECTS_IN_CATALOG: {severity: warning, topic: Database, means: "an administrator's objects are in pg_catalog, which dumps omit"}
   CITUS_BACKUP_INCOMPLETE:
     severity: warning

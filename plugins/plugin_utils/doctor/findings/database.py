@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 from ....module_utils.backup.citus.base_backup import find_base_backup
-from ....module_utils.citus import health, membership
+from ....module_utils.citus import health, login_limits, membership
 from ....module_utils.citus.state import COORDINATOR, Topology
 from ....module_utils.doctor.citus import CitusState
 from ....module_utils.doctor.postgres import INVALID_URL, NO_TLS, DatabaseAttempt
@@ -124,6 +124,11 @@ def _check_users(case: Diagnosis, node: Node, state: CitusState) -> Iterator[Doc
 
 
 def _check_catalog(case: Diagnosis, node: Node, state: CitusState) -> Iterator[DoctorFinding]:
+    for hidden in login_limits.describe_hidden_tables(
+        state.hidden, case.cluster.application_logins if case.cluster else ()
+    ):
+        text, recovery = f"The login {escape_unprintable(hidden.problem)}.", escape_unprintable(hidden.remedy)
+        yield case.make_finding("CITUS_ROWS_HIDDEN", node.host, text, {"recovery": recovery}, "")
     if found := state.catalog_objects:
         text = "Some objects were created in the schema pg_catalog, which pg_dump and a major upgrade omit."
         evidence = {"objects": [escape_unprintable(f"{each.kind} {each.name}") for each in found]}

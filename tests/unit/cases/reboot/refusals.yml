@@ -58,3 +58,9 @@ controller_runs_in_a_container_of_the_machine:
 machine_has_two_addresses:
   machines: {a: {}, b: {boot: {kernel: a, pid_namespace: ''}}}
   errors: [[REBOOT_MACHINE_AMBIGUOUS, a, b]]
+
+confirmed_downtime_does_not_empty_unlogged_tables:
+  machines: {a: {}, b: {}}
+  groups: [{members: [a, b], product: citus, deployment: chat, unlogged: [sessions]}]
+  confirm: [a, b]
+  errors: [[CITUS_UNLOGGED_TABLES_EMPTIED, sessions, 'cistern_confirm=chat:unlogged'], REBOOT_UNCONFIRMED]

@@ -23,6 +23,16 @@ citus-objects-in-catalog:
     have:
       db1: {citus: {catalog_objects: []}}
 
+citus-rows-hidden:
+  fires:
+    have:
+      db1: {citus: {hidden: [{login: cistern-data, tables: [public.notes], is_connected_data_login: true}]}}
+    findings: [db1 CITUS_ROWS_HIDDEN]
+    finding: {evidence: [CREATE POLICY application ON public.notes], fix: ''}
+  quiet:
+    have:
+      db1: {citus: {hidden: [{login: analyst, tables: [public.notes]}]}}
+
 citus-role-privileged:
   fires:
     have:
