@@ -1,4 +1,8 @@
 ---
+before_upgrade:
+  - >-
+    With `appendonly`, set `maxmemory-policy` in the inventory. Until then, `site`, `redis` and `validate` stop with `REDIS_EVICTION_POLICY_MISSING`, and
+    a run prints the line that keeps the server's behaviour. The default, `allkeys-lru`, evicts keys at `maxmemory`; `noeviction` keeps them.
 changed_defaults:
   - >-
     The Cluster bus is restricted to the members whatever the value of `cistern_firewall`; `false` used to open it. Run without `--limit` once.

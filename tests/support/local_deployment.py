@@ -151,6 +151,8 @@ class Deployment:
 
     # The redis-py options with which client() connects to the TLS ports instead.
     tls_options = {}
+    # The codes that validate() ignores. Most tests with an AOF never reach maxmemory.
+    ignored_codes = ("REDIS_EVICTION_POLICY_MISSING",)
 
     def __init__(self, network, size=1, name="cache", **variables):
         self.network, self.name, self.instances, self.sentinels = network, name, [], []
@@ -227,7 +229,8 @@ class Deployment:
         confirmed = self.instances[0].arguments()["confirm"]
         request = Request(machines=True, operation=operation, excluded=excluded, confirmed=confirmed)
         second = Check(self.build_inventory(registers), request)
-        if errors := [each for each in second.find_problems() if each.is_critical and each not in tolerated]:
+        problems = [each for each in second.find_problems() if each.code not in self.ignored_codes]
+        if errors := [each for each in problems if each.is_critical and each not in tolerated]:
             raise ModuleFailed({"msg": "\n".join(map(str, errors)), "errors": errors})
         return second.build_result()
 

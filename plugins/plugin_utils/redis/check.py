@@ -132,6 +132,9 @@ class Check:
         if self.request.is_own_play:
             batch, active = self._play["ansible_play_batch"], self._play["ansible_play_hosts"]
             yield from target_checks.find_deployments_split_across_serial_batches(self.deployments, batch, active)
+        # The inspection supplies the present policy. No operation is refused, because it may end an incident.
+        if self.request.offline or (self.request.machines and not self.request.operation):
+            yield from takeover.find_unstated_policies(self.spec, observed)
         if self.request.machines:
             yield from self._validate_against_hosts()
 

@@ -22,6 +22,7 @@ from .tls import Observed, get_instance_report
 
 # {variable: value}. A value may be a dictionary of directives.
 Needed = dict[str, object]
+POLICY = "maxmemory-policy"
 PLAIN = re.compile(r"[\w/]([\w ./-]*[\w/])?", re.ASCII)
 SINGLE_QUOTED = re.compile(r"[\w ./:,@+*()$-]*", re.ASCII)
 
@@ -39,6 +40,32 @@ def find_changes_by_defaults(spec: Spec, deployments: Deployments, observed: Obs
         if isinstance(server, Sentinel) and result and result.sentinel:
             needed = dict(_list_sentinel_variables(spec, deployments, server, result.sentinel))
             found += [affect(_refuse("Sentinel", needed, "or to the defaults"), [server.name])] if needed else []
+    return merge_hosts(found, spec.instances)
+
+
+def find_unstated_policies(spec: Spec, observed: Observed) -> list[Finding]:
+    """Return an error for each server with an AOF that would get the default eviction policy, which is a cache's."""
+    found = []
+    for name, instance in spec.instances.items():
+        report = get_instance_report(observed, name)
+        present = report.policy_with_aof if report else None
+        has_aof = present is not None or str(instance.directives.get("appendonly")).lower() in ("true", "yes")
+        # Hosts outside the run do not block it. Only an inspection shows what included files and templates set.
+        is_unknown = not report and (observed or instance.conf_template or instance.directives.get("include"))
+        if not has_aof or is_unknown or instance.is_declared(POLICY) or POLICY in instance.baseline_overrides:
+            continue
+        layer = instance.find_layer("appendonly") or "redis_config"
+        choices = "noeviction rejects writes at maxmemory and keeps every key, and allkeys-lru suits a cache"
+        if present:
+            remedy = f"To keep the server's present behaviour, add `{POLICY}: {_format_value(present)}` to {layer}"
+        else:
+            remedy = f"Add `{POLICY}: noeviction`, or another policy, to {layer}"
+            remedy += "" if report else ". For a server in use, cistern.core.redis --check prints its present policy"
+        problem = f"is enabled, but the inventory sets no {POLICY}, and the default would evict acknowledged keys"
+        error = Finding(
+            "REDIS_EVICTION_POLICY_MISSING", problem, f"{remedy}. The policy {choices}", instance.locate("appendonly")
+        )
+        found.append(affect(error, [name]))
     return merge_hosts(found, spec.instances)
 
 

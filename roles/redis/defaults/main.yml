@@ -10,7 +10,7 @@
 #     maxmemory: 256mb                    # memory limit; docs/redis/configure.md shows how to use a share of the machine's memory
 #     maxmemory-policy: allkeys-lru       # eviction policy; use noeviction for data that you cannot rebuild
 #     save: [900 1, 300 10, 60 10000]     # RDB snapshots, as "seconds changes"; [] disables them
-#     appendonly: false                   # append-only file (AOF); off is the default of Redis itself
+#     appendonly: false                   # append-only file (AOF); true requires that you set maxmemory-policy too
 #     loglevel: notice                    # debug, verbose, notice or warning
 #     timeout: 300                        # seconds after which an idle client is disconnected
 #

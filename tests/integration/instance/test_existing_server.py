@@ -6,10 +6,11 @@ import pytest
 import workload
 import yaml
 from ansible_collections.cistern.core.plugins.plugin_utils.common.check import build_failure_result
+from ansible_collections.cistern.core.plugins.plugin_utils.redis.check import Check, Request
 from local_deployment import Deployment, ManagedInstance, ManagedSentinel
 from local_host import ModuleFailed
 from local_redis import PASSWORD, start_replica, start_sentinels, start_server
-from messages import raises
+from messages import extract_codes, raises
 
 CODE = "REDIS_DEFAULT_CHANGES_SERVER"
 # Cistern owns these.
@@ -126,3 +127,32 @@ def test_defaults_do_not_change_an_existing_sentinel(network, password):
     assert read_printed_variables(deployment) == [variables]
     deployment.variables |= variables
     deployment.validate()
+
+
+@pytest.mark.parametrize("value", [True, "YES", "included"])
+def test_aof_requires_an_eviction_policy_and_the_message_keeps_the_running_one(network, value):
+    code, deployment = "REDIS_EVICTION_POLICY_MISSING", Deployment(network)
+    [server] = deployment.instances
+    included = server.config_file.with_name("aof.conf")
+    included.write_text("appendonly yes\n")
+    config = server.variables["redis_host_config"] = (
+        {"include": str(included)} if value == "included" else {"appendonly": value}
+    )
+    offline = Check(deployment.build_inventory(), Request(offline=True)).find_problems()
+    assert (code in extract_codes([*offline])) == (value != "included")
+    # Status, the doctor and restores validate without an inspection.
+    assert code not in extract_codes([*Check(deployment.build_inventory(), Request()).find_problems()])
+    deployment.ignored_codes = ()
+    with raises(ModuleFailed, code, "`maxmemory-policy: noeviction`"):
+        deployment.validate()
+
+    deployment.configure()  # As the previous release would have.
+    server.call("CONFIG SET", "maxmemory-policy", "allkeys-lfu")
+    with raises(ModuleFailed, code, "`maxmemory-policy: allkeys-lfu`"):
+        deployment.validate()
+    deployment.validate("redis_rotate")
+    if value == "included":
+        included.write_text("appendonly yes\nmaxmemory-policy allkeys-lfu\n")
+    else:
+        config["maxmemory-policy"] = "allkeys-lfu"
+    assert deployment.converge().instances[0].get_config("maxmemory-policy") == "allkeys-lfu"

@@ -77,6 +77,7 @@ def detect_instance_drift(spec: InstanceSpec) -> InstanceReport:
         report = replace(
             report,
             reset_settings=takeover.find_reset_settings(spec, state),
+            policy_with_aof=takeover.find_policy_with_aof(spec, state),
             deleted_users=acl.list_deleted_users(state.get_text(spec.conf.path), spec.users),
             endangers_files=persistence.endangers_files(state),
             connections=clients.list_affected_connections(spec, state, link.client),

@@ -111,6 +111,8 @@ class InstanceReport:
     has_keys: bool = False
     # {directive: present value} of a server in use, for those that a default would replace.
     reset_settings: dict[str, str] = field(default_factory=dict)
+    # The present maxmemory-policy, or "" for an unused server. None if the new redis.conf enables no AOF.
+    policy_with_aof: str | None = None
     # The users that the run removes because their entries were deleted from redis_users.
     deleted_users: list[str] = field(default_factory=list)
     # Whether it runs without all of its data, and could replace the files that may have the rest.

@@ -35,6 +35,14 @@ def find_reset_settings(spec: InstanceSpec, state: InstanceState) -> Settings:
     return {name: secrets.HIDDEN if name in secrets.REDIS else old[name] for name in changed if name not in explicit}
 
 
+def find_policy_with_aof(spec: InstanceSpec, state: InstanceState) -> str | None:
+    """Return the present maxmemory-policy, "" for an unused server, or None if the new redis.conf has no AOF."""
+    lines = "\n".join(line for _path, _number, line in configuration.iter_lines_with_location("", spec.conf_text))
+    if configuration.get_directive_value(lines, "appendonly", "").lower() != "yes":
+        return None
+    return state.current.get("maxmemory-policy", "") if _is_in_use(state) or state.replicaof is not None else ""
+
+
 def _list_changed_directives(spec: InstanceSpec, state: InstanceState) -> list[str]:
     """The guard refuses to unload a module. A server does not report its renamed commands, so the file is read."""
     lines = configuration.iter_lines_with_location("", state.get_text(spec.conf.path))
