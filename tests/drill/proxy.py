@@ -34,6 +34,7 @@ INVENTORY = str(ROOT / "molecule/redis_proxy/inventory.yml")
 PAGE = ROOT / "docs/concepts/reliability.md"
 BEGIN, END = "<!-- written by tests/drill/proxy.py -->\n", "<!-- end of what tests/drill/proxy.py writes -->"
 TIMEOUT_SECONDS, PAUSE_SECONDS = 1, 0.02
+SATURATION_SECONDS = 600
 NUMBERS = itertools.count()
 
 
@@ -107,6 +108,16 @@ def run_events(proxied, playbook):
 
     yield measure(proxied, "Planned switchover", run("redis_switchover"), 3)
     yield measure(proxied, "Rolling restart", run("redis_restart"), 3)
+
+    def saturate():
+        connection = proxied.connect(seconds=60).client()
+        identity = connection.client_id()
+        command = ["timeout", str(SATURATION_SECONDS), "sh", "-c", "while :; do :; done"]
+        for process in [subprocess.Popen(command) for _ in range(10 * os.cpu_count())]:
+            process.wait()
+        assert connection.client_id() == identity, "the proxy has closed a connection to a healthy primary"
+
+    yield measure(proxied, "All cores saturated for ten minutes", saturate, 3)
     for title, fault in (
         ("Primary's machine killed", faults.power_off),
         ("Primary's machine frozen", faults.freeze_host),

@@ -3,13 +3,18 @@
 import contextlib
 import signal
 import socket
+import time
+from pathlib import Path
 from unittest import mock
 
 import local_role
 import redis
 from ansible_collections.cistern.core.plugins.module_utils.doctor.proxies import check_proxies
 from ansible_collections.cistern.core.plugins.module_utils.host import haproxy, records
+from ansible_collections.cistern.core.plugins.plugin_utils.model.citus_proxy import Server as CitusServer
+from ansible_collections.cistern.core.plugins.plugin_utils.model.haproxy import Common
 from ansible_collections.cistern.core.plugins.plugin_utils.model.redis_proxy import RedisProxy
+from certificates import NODE
 from local_sentinel import SentinelDeployment
 from local_services import find_program
 from waiting import wait_for
@@ -30,7 +35,7 @@ class ProxiedDeployment(SentinelDeployment):
         super().__init__(network, groups={"app": ["app1"]}, **variables)
         self.config = self.app.make_directory("/etc/cistern-redis-proxy") / "haproxy.cfg"
         self.socket = self.app.make_directory("/run/cistern-redis-proxy") / "stats"
-        command = [find_program("haproxy"), "-Ws", "-f", self.config]
+        command = [find_program("haproxy"), "-Ws", "-C", self.config.parent, "-f", self.config]
         self.proxy = self.app.services.define("cistern-redis-proxy.service", command)
 
     @property
@@ -43,8 +48,9 @@ class ProxiedDeployment(SentinelDeployment):
     def start_proxy(self):
         """Write the configuration, restart HAProxy and wait until it is healthy. Return self."""
         model = self.build_model()
-        [file] = records.dump(model.describe_installed_files().files)
-        self.config.write_text(self.app.relocate(local_role.render_file("proxy", model.variables, file)["content"]))
+        for file in records.dump(model.describe_installed_files().files):
+            content = local_role.render_file("proxy", model.variables, file)["content"]
+            self.config.with_name(Path(file["path"]).name).write_text(self.app.relocate(content))
         self.proxy.restart()
         wait_for(lambda: self.list_problems() == [], 60)
         return self
@@ -77,3 +83,38 @@ class ProxiedDeployment(SentinelDeployment):
             [address] = client.config_get("bind").values()
             return next(each for each in self.instances if each.address == address)
         return None
+
+
+def start_citus_proxy(network, members):
+    """Start the Citus proxy for these members of a LocalPatroni. Return (its host, its service)."""
+    app, tls = network.add_host("db-app1"), members[0].tls
+    config = app.make_directory("/etc/cistern-citus-proxy") / "haproxy.cfg"
+    # Patroni requires a client certificate, because the inventory of LocalPatroni has no proxy.
+    pair = config.with_name("client.pem")
+    pair.write_text(Path(tls["certificate"]).read_text() + Path(tls["key"]).read_text())
+    stats = app.make_directory("/run/cistern-citus-proxy") / "stats"
+    values = {
+        "listener": f"{app.address}:{PORT}",
+        "servers": [CitusServer(each.name, f"{each.address}:{each.port}", 8008, NODE) for each in members],
+        "ca_file": f"{tls['ca']} crt {pair}",
+        "common": Common(str(stats), 100, 1, None),
+    }
+    file = {"template": "etc/cistern-citus-proxy/haproxy.cfg.j2", "vars": values}
+    config.write_text(local_role.render_file("proxy", {}, file)["content"])
+    service = app.services.define("cistern-citus-proxy.service", [find_program("haproxy"), "-Ws", "-f", config])
+    service.restart()
+    wait_for(lambda: stats.exists() and any(each.is_up for each in haproxy.query_servers("citus", str(stats))))
+    return app, service
+
+
+def starve(processes, pauses):
+    """Stop the processes for each of the `pauses` in seconds, and let them run only briefly in between."""
+    for pause in pauses:
+        try:
+            for process in processes:
+                process.send_signal(signal.SIGSTOP)
+            time.sleep(pause)
+        finally:
+            for process in processes:
+                process.send_signal(signal.SIGCONT)
+        time.sleep(0.1)

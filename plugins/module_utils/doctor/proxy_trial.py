@@ -8,6 +8,7 @@ import pwd
 import re
 import socket
 import subprocess
+import uuid
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import IntEnum
@@ -70,11 +71,12 @@ def _run_candidate(trial: ProxyTrial, config: str, files: Sequence[File]) -> Ite
         path = f"{root}/stats"
         with fs.open(f"{root}/trial.cfg", "w", encoding="utf-8") as file:
             file.write(f"global\n    stats socket {path} mode 600 level user\n")
-            file.write("    maxconn 10\n    nbthread 1\n    max-spread-checks 1\n")
+            file.write("    maxconn 100\n    nbthread 1\n    max-spread-checks 1\n")
             if os.geteuid() == 0:
                 account = pwd.getpwnam(trial.user)
                 file.write(f"    uid {account.pw_uid}\n    gid {account.pw_gid}\n")
-            file.write(_REPLACED_SECTIONS.sub("", config))
+            # The verdicts' sockets belong to the running proxy, and the proxy's user cannot enter `root`.
+            file.write(re.sub(r" unix@\S+/", f" abns@cistern-{uuid.uuid4().hex}.", _REPLACED_SECTIONS.sub("", config)))
         # `timeout` ends HAProxy if this process is killed. HAProxy's output may quote passwords.
         command = ["timeout", str(COMMAND_TIMEOUT_SECONDS), "haproxy", "-db", "-f", f"{root}/trial.cfg"]
         null = subprocess.DEVNULL

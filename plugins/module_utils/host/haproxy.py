@@ -15,6 +15,7 @@ ERRORS = (OSError, KeyError, csv.Error)
 # Codes of check_status: an invalid response in the TLS handshake, and the timeouts after the TCP connection.
 TLS_FAILED = "L6RSP"
 REPLY_TIMEOUTS = ("L6TOUT", "L7TOUT")
+PROBE_PASSED = "L7STS"
 
 
 @dataclass(frozen=True)
@@ -72,24 +73,26 @@ def describe_undeclared(service: str, cause: str) -> Finding:
 
 
 def query_servers(service: str, socket_path: str = "") -> list[Server]:
-    """Raises ERRORS. The columns are those of "CSV format" in HAProxy's management guide."""
+    """Return the servers, each with the result of its probe (roles/proxy/templates/included/checks.j2). Raises ERRORS.
+
+    The columns are those of "CSV format" in HAProxy's management guide.
+    """
     with socket.socket(socket.AF_UNIX) as connection:
         connection.settimeout(TIMEOUT_SECONDS)
         connection.connect(socket_path or format_socket_path(service))
         connection.sendall(b"show stat -1 4 -1\n")
         text = connection.makefile(encoding="utf-8", errors="replace").read(MAX_REPLY_BYTES)
-    return [
-        Server(
-            backend=row["# pxname"],
-            name=row["svname"],
-            is_up=_has_passed(row["status"], row["check_status"]),
-            last_check=row["last_chk"] or row["check_desc"] or "",
-            check_status=row["check_status"].removeprefix("* "),
-        )
-        for row in csv.DictReader(text.splitlines(), restval="")
-    ]
-
-
-def _has_passed(status: str, check_status: str) -> bool:
-    """A server is UP before its first check. The prefix "* " marks a check in progress."""
-    return status.startswith("UP") and check_status.removeprefix("* ") not in ("INI", "")
+    rows = {(row["# pxname"], row["svname"]): row for row in csv.DictReader(text.splitlines(), restval="")}
+    servers = []
+    for (backend, name), row in rows.items():
+        if backend.endswith(f":{name}:verdict") or (f"{backend}:{name}:probe", name) in rows:
+            continue
+        # The prefix "* " marks a check in progress. A server is UP before its first check.
+        subject, status = backend.removesuffix(f":{name}:probe"), row["check_status"].removeprefix("* ")
+        if subject == backend:
+            is_up = row["status"].startswith("UP") and status not in ("INI", "")
+        else:
+            is_up = status == PROBE_PASSED and rows.get((subject, name), {}).get("status", "UP").startswith("UP")
+        check = "not elected" if subject != backend and status == PROBE_PASSED else row["last_chk"] or row["check_desc"]
+        servers.append(Server(subject, name, is_up, check or "", status))
+    return servers

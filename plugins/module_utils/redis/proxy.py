@@ -21,7 +21,7 @@ USER = "cistern-proxy"
 # secret. PUBSUB CHANNELS shows it during a switchover, so it is valid only for one server and one period.
 DRAIN_PREFIX = "cistern:switchover:"
 DRAIN_PERIOD_SECONDS = 30
-# The time until every proxy has closed its connections: the check interval and the retries in haproxy.cfg.
+# The time until every proxy has closed its connections: three probes and the verdict in haproxy.cfg.
 DRAIN_SECONDS = 0.8
 
 

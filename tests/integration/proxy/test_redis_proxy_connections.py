@@ -147,7 +147,7 @@ def test_primary_stays_reachable_without_sentinels_only_while_all_replicas_follo
     # Sentinels that the proxy cannot reach could have promoted this replica.
     with cache.replicas[0].service.frozen():
         wait_for(lambda: cache.list_problems() == ["REDIS_PROXY_NO_PRIMARY"], 60)
-        assert cache.find_server() is None
+        wait_for(lambda: cache.find_server() is None)
         with pytest.raises(redis.ConnectionError):
             client.blpop("none", 30)
 

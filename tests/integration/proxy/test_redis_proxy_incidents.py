@@ -52,11 +52,6 @@ def cache(request, network):
         each.service.kill(power_loss=True)
 
 
-def count_failed_checks(cache, server, step):
-    lines = cache.proxy.journal.read_text().splitlines()
-    return sum(f":primary:{server.name}/" in line and "is DOWN" in line and step in line for line in lines)
-
-
 def wait_for_checks(server):
     """Wait for more checks than the proxy needs to close its connections."""
     with server.client(single_connection_client=True) as client:
@@ -118,7 +113,7 @@ def test_proxy_passes_on_errors_until_another_primary_is_elected(cache):
     wait_for(lambda: cache.find_server() is successor)
 
 
-def test_proxy_does_not_wait_for_the_timeouts_of_a_silent_former_primary(cache):
+def test_proxy_leaves_a_silent_former_primary(cache):
     primary, successor = cache.primary, cache.replicas[0]
     with cache.open_socket() as connection:
         connection.sendall(b"PING\r\n")
@@ -127,8 +122,6 @@ def test_proxy_does_not_wait_for_the_timeouts_of_a_silent_former_primary(cache):
         promote(cache, successor)
         with contextlib.suppress(ConnectionError):
             assert connection.recv(100) == b""
-    # A TLS handshake has a short timeout, which may end the connections before the election does.
-    wait_for(lambda: count_failed_checks(cache, primary, "" if cache.has_tls else "Connection refused"))
     wait_for(lambda: cache.find_server() is successor)
 
 
