@@ -49,7 +49,7 @@ options:
     description:
       - The node's certificate. C(ca), C(certificate) and C(key) are paths. C(ca_content) holds the trusted CAs,
         C(authority) the signing CA, C(names) the required subject names, and C(certificate_content) a newly signed
-        certificate. It is renewed C(days_left) days before expiry, or immediately if C(rotate) is true.
+        certificate. It is renewed in the last third of its lifetime, or immediately if C(rotate) is true.
     type: dict
     required: true
   database: {description: "The database's C(name), C(roles) and other properties.", type: dict, required: true}

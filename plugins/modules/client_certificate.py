@@ -25,7 +25,6 @@ options:
   key: {description: Path of the private key., type: path, required: true}
   authority: {description: PEM certificate of the signing CA., type: str, default: ''}
   common_name: {description: Common name that the certificate must have., type: str, default: ''}
-  days_left: {description: Minimum remaining validity in days., type: int, default: 30}
   rotate: {description: Whether to require renewal even if the certificate is valid., type: bool, default: false}
   content: {description: The new PEM certificate. Nothing is changed if it is empty., type: str, default: ''}
   owner: {description: User and group that own both files., type: str, required: true}
@@ -52,7 +51,6 @@ class Options:
     owner: str
     authority: str = ""
     common_name: str = ""
-    days_left: int = 30
     rotate: bool = False
     content: str = ""
 
@@ -75,7 +73,6 @@ def main() -> None:
         key=options.key,
         ca="",
         authority=options.authority,
-        days_left=options.days_left,
         rotate=options.rotate,
         certificate_content=options.content,
         client=certificate.Pair(options.certificate, options.key),

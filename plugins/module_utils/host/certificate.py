@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dataclasses
 import functools
+import math
 import time
 import typing
 from collections.abc import Iterable
@@ -20,6 +21,8 @@ if typing.TYPE_CHECKING:
     import ssl
 
 DAY = 24 * 3600
+# The doctor, `status` and the alert report an expiry no earlier than this, so that a run is always their remedy.
+LATEST_RENEWAL_SECONDS = 30 * DAY
 # OpenSSL's X509_V_FLAG_PARTIAL_CHAIN and X509_V_ERR_CERT_HAS_EXPIRED. Python defines the first only since 3.10.
 PARTIAL_CHAIN, HAS_EXPIRED = 0x80000, 10
 CA_MISSING = Finding("TLS_CA_MISSING", "the CA is missing on the controller")
@@ -27,6 +30,7 @@ OTHER_CA = Finding("TLS_CERT_OTHER_CA", "the certificate was issued by a differe
 # Clients that trust only the configured CAs, including Cistern, can no longer connect.
 UNTRUSTED = Finding("TLS_CERT_UNTRUSTED", "the certificate was issued by a CA that is no longer trusted")
 ROTATION_REQUESTED = Finding.step("TLS_CERT_ROTATION_REQUESTED", "certificate rotation was requested")
+INTERRUPTED = Finding("TLS_CERT_RENEWAL_INTERRUPTED", "an earlier run did not finish replacing the key")
 CERTIFICATE_MISSING = Finding("TLS_CERT_MISSING", "no certificate is installed")
 REISSUED = Finding.step("TLS_CERT_REISSUED", "the controller has a different certificate")
 EXPIRED = Finding("TLS_CERT_EXPIRED", "the certificate has expired")
@@ -51,7 +55,6 @@ class Certificate(Pair):
     ca_content: str = ""
     authority: str = ""
     names: list[str] = field(default_factory=list)
-    days_left: int = 0
     rotate: bool = False
     # Empty if no certificate has been signed in this run.
     certificate_content: str = ""
@@ -162,13 +165,16 @@ def _find_key_pair_renewal_reason(
     pair: Pair, tls: Certificate, names: Iterable[str], common_name: str = ""
 ) -> Finding | None:
     identity = pair.certificate, pair.key, _stat_certificate_and_key(pair)
-    reason = _check_certificate(*identity, tls.authority, tls.days_left, tuple(names), common_name)
-    return reason or (ROTATION_REQUESTED if tls.rotate else None)
+    reason = _check_certificate(*identity, tls.authority, tuple(names), common_name)
+    if tls.rotate:
+        return reason or ROTATION_REQUESTED
+    # The role creates this file when it begins a replacement, and install_certificate_and_key() removes it.
+    return reason or (INTERRUPTED if fs.exists(f"{pair.key}.new") else None)
 
 
 @functools.lru_cache(maxsize=8)
 def _check_certificate(
-    certificate: str, key: str, stamps: object, authority: str, days_left: int, names: tuple[str, ...], common_name: str
+    certificate: str, key: str, stamps: object, authority: str, names: tuple[str, ...], common_name: str
 ) -> Finding | None:
     """Check a certificate's key, CA, expiry and names. Return the reason to replace it, or None if it is valid."""
     if not _key_matches_certificate(certificate, key, stamps):
@@ -182,8 +188,11 @@ def _check_certificate(
         decoded = _verify_and_decode_certificate(certificate, key, authority)
     except ssl.SSLCertVerificationError as error:
         return EXPIRED if error.verify_code == HAS_EXPIRED else OTHER_CA
-    if ssl.cert_time_to_seconds(str(decoded["notAfter"])) < time.time() + days_left * DAY:
-        return Finding("TLS_CERT_EXPIRING", f"the certificate expires within {days_left} days")
+    start, end = (ssl.cert_time_to_seconds(str(decoded[name])) for name in ("notBefore", "notAfter"))
+    left = end - time.time()
+    # A new certificate would end with the CA too, so only a new CA helps. The controller warns about that.
+    if left < max((end - start) / 3, LATEST_RENEWAL_SECONDS) and end < _read_ca_expiry(authority):
+        return Finding("TLS_CERT_EXPIRING", f"the certificate expires within {int(left // DAY) + 1} days")
     if common_name and decoded["subject"] != ((("commonName", common_name),),):
         return Finding("TLS_CERT_WRONG_COMMON_NAME", f"the certificate's common name is not {common_name}")
     named = {normalize_address(str(entry[1]).strip()) for entry in decoded.get("subjectAltName", ())}
@@ -193,6 +202,15 @@ def _check_certificate(
     if names and named - {*map(normalize_address, names)}:
         return Finding("TLS_CERT_NAME_MISMATCH", "the certificate has a name that is no longer in the inventory")
     return None
+
+
+def _read_ca_expiry(authority: str) -> float:
+    """Return the Unix time at which the first certificate in PEM text expires, or infinity if it is not a CA's."""
+    import ssl
+
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    context.load_verify_locations(cadata="".join(authority.partition(ssl.PEM_FOOTER)[:2]))
+    return min((ssl.cert_time_to_seconds(str(each["notAfter"])) for each in context.get_ca_certs()), default=math.inf)
 
 
 def _is_trusted(certificate: str, key: str, authorities: str) -> bool:

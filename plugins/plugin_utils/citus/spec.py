@@ -39,7 +39,6 @@ TLS_DIR = "/etc/ssl/cistern-citus"
 CA_FILE, CERTIFICATE_FILE, KEY_FILE = f"{TLS_DIR}/ca.crt", f"{TLS_DIR}/node.crt", f"{TLS_DIR}/node.key"
 # The common name in every certificate that the role's CA signs.
 COMMON_NAME = "citus-node"
-RENEWAL_DAYS = 30
 # Stands for the Citus series in a package name while it is unknown. It excludes suffixes such as -dbgsym.
 ANY_SERIES = "[0-9]*[0-9]"
 

@@ -32,7 +32,7 @@ RANGES = (
     ("citus_pgbouncer_pool_size", 0, 10000),
     ("citus_max_client_connections", 1, 10000),
     ("citus_shard_move_timeout", 10, 7 * 86400),
-    ("citus_certificate_days", 31, 3650),
+    ("citus_certificate_days", 31, 36500),
     ("citus_rotate_grace_seconds", 0, 7 * 86400),
 )
 # Names reserved by PostgreSQL or pg_hba.conf.

@@ -293,14 +293,16 @@ def find_ca_warnings(directory: str, variable: str, certificate: str = "") -> It
     text = certificate or (read_text_file(path) if is_valid_pem_file(path) else "")
     if not (chain := _load_chain(text) if text and _is_pem(text) else []):
         return
-    expiry = get_validity(chain[0])[1].timestamp()
+    # Clients verify the whole chain. An expired signing CA is an error.
+    ends = (get_validity(each)[1].timestamp() for each in chain)
+    expiry = min((each for each in ends if each > time.time()), default=0)
     if 0 < expiry - time.time() < CA_EXPIRY_WARNING_DAYS * 24 * 3600:
         yield (
             Finding(
                 "TLS_CA_EXPIRING",
                 f"{subject} expires on {_format_date(expiry)}. All certificates that it has signed become invalid on "
                 "that date",
-                "Replace the CA before then",
+                "Replace the CA before then (docs/infrastructure/certificate-authority.md)",
                 severity=Severity.WARNING,
             )
         )

@@ -28,7 +28,6 @@ from ..redis.spec import Host, Instance
 from .base import Model
 from .signing import SigningRequest
 
-CERTIFICATE_DAYS = 397
 LONGEST_COMMON_NAME = 64
 # Readers of a PEM file skip the text before the first certificate (RFC 7468, section 2).
 CA_HEADER = f"# {MARKER} from citus_ca_dir. To update it, run cistern.core.app_env.\n"
@@ -210,7 +209,7 @@ class Application(Client):
                 names=[],
                 # Redis can authenticate a user by the common name.
                 common_name=(settings.redis_user or f"application of {self.host}")[:LONGEST_COMMON_NAME],
-                days=CERTIFICATE_DAYS,
+                days=Instance(self.inventory[deployment.nodes[0].host]).certificate_days,
             ),
             authority=authority,
             # Only the signing CA counts. Another trusted CA may be about to be removed.

@@ -48,7 +48,6 @@ def describe_certificate(
         authority=authority,
         names=names,
         rotate=node.rotate_certificates == node.database,
-        days_left=spec.RENEWAL_DAYS,
         client_ca=client_ca and f"{directory}/{client_cas.FILE}",
         client_ca_content=client_ca,
     )

@@ -9,7 +9,7 @@ from functools import cached_property
 
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.etcd.spec import DATA_DIR, FIRST_START_FILE, TLS_DIR, UNIT_FILE, USER, EtcdSpec
-from ...module_utils.host.certificate import OTHER_CA, Certificate
+from ...module_utils.host.certificate import OTHER_CA, ROTATION_REQUESTED, Certificate
 from ...module_utils.host.endpoint import normalize_ip
 from ..citus import spec
 from ..citus.result import CitusCheck, EtcdPlan
@@ -139,10 +139,16 @@ class EtcdModel(Model):
             return False
         return node.tls.renewal == OTHER_CA and not node.tls.is_bundle_current
 
+    def list_rotated_node_keys(self) -> list[list[str]]:
+        """Return [host, path] for the key of this host's Citus node, if the operator has requested a new one."""
+        node = self.results.get(Register.CITUS_OBSERVED, NodeDrift, part="node")
+        return [[self.host, spec.KEY_FILE]] if node and node.tls.renewal == ROTATION_REQUESTED else []
+
 
 SPECS: dict[str, Callable[[HostVariables], object]] = {
     "member": lambda variables: EtcdModel(variables).build_member_spec(),
     "state": lambda variables: EtcdModel(variables).compute_task_conditions(),
     "certificate": lambda variables: EtcdModel(variables).describe_issuance(),
+    "rotated_node_keys": lambda variables: EtcdModel(variables).list_rotated_node_keys(),
     "node_needs_trust": lambda variables: EtcdModel(variables).must_node_trust_new_ca(),
 }

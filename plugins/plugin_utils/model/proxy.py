@@ -33,6 +33,16 @@ def list_dependent_hosts(variables: HostVariables, is_within_limit: bool) -> lis
     return [host for host in hosts if batch.intersection(model(inventory[host]).list_server_hosts())]
 
 
+def list_client_keys(variables: HostVariables, deployment: str) -> list[list[str]]:
+    """Return [host, path] for the keys with which the Redis proxies within --limit connect to a deployment."""
+    excluded = variables.inventory.source.list_hosts_outside_limit() if variables.get("ansible_limit") else set()
+    proxies = (
+        RedisProxy(variables.inventory[host]) for host in variables.inventory.groups["app"] if host not in excluded
+    )
+    with_key = (each for each in proxies if deployment in each.list_mtls_deployments())
+    return [[each.host, each.describe_client_certificate(deployment).server.key] for each in with_key]
+
+
 def list_undeclared_units(variables: HostVariables) -> dict[str, str]:
     """Return {service: unit file} for the proxies that the inventory does not ask for on this host's machine."""
     proxies = (model(variables) for model in MODELS.values() if variables.inventory.groups[model.SERVICE])

@@ -47,6 +47,8 @@ class Preparation:
     can_install_first: bool = False
     # Whether the inspection skipped the certificate because redis_tls is off, although this run still uses TLS.
     inspects_certificate: bool = False
+    # [inventory host, path] of the private keys that redis_rotate_certificates replaces.
+    rotated_keys: list[list[str]] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -238,8 +240,9 @@ def plan_preparation(variables: HostVariables) -> Preparation:
     instance = RedisInstance(variables)
     checks_proxies = bool(variables.get("ansible_limit") and instance.check.proxied)
     applies_firewall = any(instance.observed.needs_changes.get(part) for part in ("firewall", "firewall_left"))
+    keys = _list_rotated_keys(instance) if instance.spec.rotate_certificates else []
     if instance.host not in instance.selected.instances:
-        return Preparation(is_needed=checks_proxies or applies_firewall, applies_firewall=applies_firewall)
+        return Preparation(checks_proxies or applies_firewall or bool(keys), applies_firewall, rotated_keys=keys)
     apt = instance.plan_instance_packages()
     precedes_installation = (
         checks_proxies or applies_firewall or bool(instance.plan.upgrades) or (apt.is_needed and apt.changes_repository)
@@ -251,11 +254,30 @@ def plan_preparation(variables: HostVariables) -> Preparation:
         or instance.plan_instance_certificates().is_needed
     )
     return Preparation(
-        is_needed=precedes_installation or follows_installation,
+        is_needed=precedes_installation or follows_installation or bool(keys),
         applies_firewall=applies_firewall,
         can_install_first=apt.is_needed and not precedes_installation,
         inspects_certificate=inspects_certificate,
+        rotated_keys=keys,
     )
+
+
+def _list_rotated_keys(instance: RedisInstance) -> list[list[str]]:
+    """The first instance of the deployment in this run also lists the keys of the proxies."""
+    host, selected, name = instance.host, instance.selected, instance.spec.rotate_certificates
+    keys = []
+    for model, hosts in ((instance, selected.instances), (Sentinel(instance.variables), selected.sentinels)):
+        if host in hosts and (tls := model.certificate) and tls.rotate:
+            keys += [] if tls.issued else [[host, tls.key]]
+            # The first instance of a machine issues the client certificate, which its other servers share.
+            if tls.client and (instance.machine.is_first if model is instance else host not in selected.instances):
+                keys.append([host, tls.client.key])
+    members = [each for each in instance.deployments[name].instance_hosts if each in selected.instances]
+    if name in instance.check.proxied and members[:1] == [host]:
+        from .proxy import list_client_keys  # Few runs need it.
+
+        keys += list_client_keys(instance.variables, name)
+    return keys
 
 
 def needs_verification(variables: HostVariables) -> bool:

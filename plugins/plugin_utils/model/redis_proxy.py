@@ -22,7 +22,7 @@ from ..redis.proxies import Listener
 from ..redis.result import CheckResult
 from ..redis.scope import Scope, select_scope, split_target
 from ..redis.spec import Host, Instance, Sentinel, Spec
-from .app_env import CERTIFICATE_DAYS, LONGEST_COMMON_NAME, ClientCertificate
+from .app_env import LONGEST_COMMON_NAME, ClientCertificate
 from .haproxy import USER, Proxy, format_server_name
 from .signing import SigningRequest
 
@@ -191,11 +191,12 @@ class RedisProxy(Proxy):
 
     def describe_client_certificate(self, deployment_name: str) -> ClientCertificate:
         deployment = self.deployments[deployment_name]
-        authority = self._get_first_instance(deployment).authority
+        first = self._get_first_instance(deployment)
+        authority = first.authority
         path = self._get_client_certificate_path(deployment)
         name = f"proxy of {self.host}"[:LONGEST_COMMON_NAME]
         return ClientCertificate(
-            server=SigningRequest(f"{path}.key", [], USER, name, CERTIFICATE_DAYS, path),
+            server=SigningRequest(f"{path}.key", [], USER, name, first.certificate_days, path),
             authority=authority,
             issuer=read_signing_ca(authority.dir, authority.certificate),
             rotate=Host(self.variables).rotate_certificates == deployment.name,

@@ -10,8 +10,6 @@ from ..common.certificates import Authority
 from .deployments import Deployment, Deployments, sort_for_sentinel
 from .tls import Observed, get_instance_report
 
-# A run renews a certificate that expires within this many days.
-RENEWAL_DAYS = 30
 HEADER = "# Written by Cistern (redis_tls, redis_tls_port): the TLS endpoints of the deployment {}.\n"
 
 
@@ -44,7 +42,6 @@ def describe_server_certificate(
         ca_content=signing_ca + certificates.read_trusted_cas(authority.dir),
         authority=signing_ca,
         names=names,
-        days_left=RENEWAL_DAYS,
         rotate=rotate,
         certificate_content=external or signed,
         issued=bool(external),

@@ -34,7 +34,7 @@ RANGES = {
     **dict.fromkeys(("redis_announce_port", "redis_sentinel_announce_port"), (0, HIGHEST_PORT)),
     "redis_oom_score_adjust": (-1000, 1000),
     "redis_memory_headroom_percent": (0, 300),
-    "redis_certificate_days": (31, 3650),
+    "redis_certificate_days": (31, 36500),
     "redis_rotate_grace_seconds": (0, 7 * 86400),
 }
 _SENTINEL_ONLY_OPTIONS = {name: {**option, "required": False} for name, option in OPTIONS.items()}

@@ -35,7 +35,7 @@ argument_specs:
           owner: {description: User and group that own the key., type: str, required: true}
           common_name: {description: Common name of the certificate., type: str, required: true}
           names: {description: Host names and IP addresses that clients connect to., type: list, elements: str, required: true}
-          days: {description: Validity of the certificate in days., type: int, required: true}
+          days: {description: Validity in days. The CA's expiry limits it., type: int, required: true}
   client:
     short_description: Issue and install a client certificate for mTLS
     description:

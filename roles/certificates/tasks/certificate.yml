@@ -86,7 +86,7 @@
     ownca_privatekey_passphrase: "{{ certificates_authority.passphrase or omit }}"
     # Allow for clock skew on the host.
     ownca_not_before: -1d
-    ownca_not_after: "+{{ certificates_server.days }}d"
+    ownca_not_after: "{{ [__certificates_requested_end, __certificates_ca_end] | min }}"
   register: __certificates_signed
   delegate_to: localhost
   become: false

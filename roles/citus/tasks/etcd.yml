@@ -2,6 +2,12 @@
 - name: Prevent concurrent Cistern runs
   ansible.builtin.import_tasks: lock.yml
 
+- name: Record the rotation of the node's certificate, which follows etcd's, so that a later run can finish it
+  ansible.builtin.include_role: {name: certificates, tasks_from: announce, rolespec_validate: false, apply: {tags: [citus, citus_configure]}}
+  vars:
+    __certificates_keys: "{{ lookup('cistern.core.spec', 'etcd.rotated_node_keys') }}"
+  when: __certificates_keys != []
+
 # Patroni must trust a new CA before etcd presents a certificate from it.
 - name: Install the trusted CA certificates before etcd changes its CA
   cistern.core.citus_server:

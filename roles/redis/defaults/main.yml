@@ -96,8 +96,8 @@ redis_ca_key: ''
 redis_ca_passphrase: ''
 # Additional host names and IP addresses (subject alternative names) for the instance's certificate.
 redis_certificate_names: []
-# Validity of new certificates in days.
-redis_certificate_days: 397
+# The longest validity in days of the certificates of servers, proxies and applications.
+redis_certificate_days: 36500
 
 # -- Sentinel
 # The name under which Sentinels monitor the deployment and clients look up its primary. Empty means redis_deployment.

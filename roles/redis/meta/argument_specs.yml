@@ -381,10 +381,11 @@ argument_specs:
         default: []
       redis_certificate_days:
         description:
-          - Validity of new certificates in days. A run renews a certificate that expires within 30 days.
-          - B(On change:) live. It applies to the next certificate that is issued.
+          - The longest validity in days of the certificates of servers, proxies and applications. None outlasts its CA, so by default they end with it.
+          - A run renews a certificate once a third of its lifetime or 30 days are left. Apple's clients reject server certificates of over 825 days.
+          - B(On change:) live. It applies to the next certificate that is issued. To issue them now, use C(redis_rotate_certificates).
         type: int
-        default: 397
+        default: 36500
       redis_sentinel_deployments:
         description:
           - Deployments that a host of the group C(redis_sentinel) monitors.

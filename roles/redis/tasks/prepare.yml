@@ -16,6 +16,13 @@
   run_once: true
   tags: [redis, redis_configure]
 
+- name: Record the rotation of the certificates, so that a later run can finish it
+  ansible.builtin.include_role: {name: certificates, tasks_from: announce, rolespec_validate: false, apply: {tags: [redis, redis_configure]}}
+  vars:
+    __certificates_keys: "{{ __redis_preparation.rotated_keys }}"
+  when: __redis_preparation.rotated_keys != []
+  tags: [redis, redis_configure]
+
 # The firewall must allow a new member before it connects to its peers.
 - name: Apply the firewall rules
   ansible.builtin.include_role: {name: firewall, rolespec_validate: false, apply: {tags: [redis]}}

@@ -87,7 +87,8 @@ def test_git_ignores_the_private_keys_in_the_ca_directory(project):
     assert {Path(line).name for line in listed.splitlines()} == {".gitignore", "ca.crt"}
 
 
-def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
+@pytest.mark.parametrize("days", [31, 36500])
+def test_certificates_are_signed_with_a_vault_encrypted_ca_key_and_end_with_the_ca_at_the_latest(project, days):
     [key] = project.rglob("ca.key")
     plain = key.read_text()
     key.write_bytes(VaultLib().encrypt(plain, VaultSecret(b"secret")))
@@ -97,7 +98,7 @@ def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
     # The other tasks of the role need root.
     tasks = role_files.read_role_file("certificates", "tasks/certificate.yml")
     request = {"privatekey_content": plain, "common_name": "cache1"}
-    (project / "request.json").write_text(json.dumps({"request": request, "certificates_server": {"days": 1}}))
+    (project / "request.json").write_text(json.dumps({"request": request, "certificates_server": {"days": days}}))
     output = run_tasks(
         project,
         [
@@ -112,7 +113,18 @@ def test_certificates_are_signed_with_a_vault_encrypted_ca_key(project):
         x509.load_pem_x509_certificate(path.read_bytes()) for path in (project / "signed.crt", key.with_suffix(".crt"))
     )
     signed.verify_directly_issued_by(authority)
+    start, end = certificates.get_validity(signed)
+    ca_end = certificates.get_validity(authority)[1]
+    assert end == ca_end if days > 3650 else round((end - start).total_seconds() / 86400) == days + 1
     assert plain.splitlines()[1] not in output
+
+
+def test_rotation_marks_the_existing_keys_for_a_later_run(project):
+    (project / "old.key").touch()
+    keys = [["cache1", f"{project}/{name}.key"] for name in ("old", "absent")]
+    run_tasks(project, [{**include("announce"), "vars": {"__certificates_keys": keys}}])
+    # OpenSSL writes the new key into this file, and keeps its mode.
+    assert {path.name: path.stat().st_mode & 0o777 for path in project.glob("*.new")} == {"old.key.new": 0o600}
 
 
 @pytest.mark.parametrize(("role", "group", "host"), [("redis", "redis", "cache2"), ("citus", "citus_worker", "db3")])

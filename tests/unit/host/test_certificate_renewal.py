@@ -20,11 +20,11 @@ def pem(signed_certificate):
     return signed_certificate.public_bytes(serialization.Encoding.PEM).decode()
 
 
-def certificate(name, public_key, issuer, days, extensions=()):
+def certificate(name, public_key, issuer, days, extensions=(), age=400):
     issuer_name, issuer_key = issuer
     builder = x509.CertificateBuilder().subject_name(x509_name(name)).issuer_name(issuer_name)
     builder = builder.public_key(public_key).serial_number(x509.random_serial_number())
-    builder = builder.not_valid_before(NOW - datetime.timedelta(days=400))
+    builder = builder.not_valid_before(NOW - datetime.timedelta(days=age))
     builder = builder.not_valid_after(NOW + datetime.timedelta(days=days))
     for extension in extensions:
         builder = builder.add_extension(extension, critical=False)
@@ -35,12 +35,12 @@ def x509_name(text):
     return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, text)])
 
 
-def authority(name="CA of the Citus nodes"):
+def authority(name="CA of the Citus nodes", days=3650):
     """Return ((name, key), certificate in PEM) of a new CA."""
     key = ec.generate_private_key(ec.SECP256R1())
     issuer = (x509_name(name), key)
     constraints = [x509.BasicConstraints(ca=True, path_length=0)]
-    return issuer, pem(certificate(name, key.public_key(), issuer, 3650, constraints))
+    return issuer, pem(certificate(name, key.public_key(), issuer, days, constraints))
 
 
 CA, OTHER_CA = authority(), authority("another")
@@ -62,10 +62,10 @@ def write_key(path, key):
 def node(tmp_path):
     """Return a function that writes a node's certificate, valid by default, and returns the module's TLS options."""
 
-    def create(issuer=CA, names=NAMES, days=397):
+    def create(issuer=CA, names=NAMES, days=397, age=1):
         key = ec.generate_private_key(ec.SECP256R1())
         extensions = [x509.SubjectAlternativeName([alternative(name) for name in names])] if names else []
-        signed = certificate("citus-node", key.public_key(), issuer[0], days, extensions)
+        signed = certificate("citus-node", key.public_key(), issuer[0], days, extensions, age)
         (tmp_path / "node.crt").write_text(pem(signed), encoding="utf-8")
         write_key(tmp_path / "node.key", key)
         (tmp_path / "ca.crt").write_text(CA[1], encoding="utf-8")
@@ -75,7 +75,6 @@ def node(tmp_path):
             "ca_content": CA[1],
             "authority": CA[1],
             "names": NAMES,
-            "days_left": 30,
         }
 
     return create
@@ -101,16 +100,38 @@ def test_renews_missing_certificate_or_key(node, tmp_path, missing):
 
 
 @pytest.mark.parametrize(
-    ("days", "reason"), [(31, None), (29, Message("TLS_CERT_EXPIRING", 30)), (-1, Message("TLS_CERT_EXPIRED"))]
+    ("age", "days", "ca_days", "code"),
+    [
+        (264, 134, 3650, None),
+        (266, 132, 3650, "TLS_CERT_EXPIRING"),
+        (2500, 1150, 3650, "TLS_CERT_EXPIRING"),
+        # The doctor reports the last 30 days.
+        (9, 31, 3650, None),
+        (11, 29, 3650, "TLS_CERT_EXPIRING"),
+        (400, -1, 3650, "TLS_CERT_EXPIRED"),
+        # A new certificate would end no later.
+        (3640, 10, 10, None),
+        (377, 20, 10, None),
+        (387, 10, 20, "TLS_CERT_EXPIRING"),
+    ],
 )
-def test_renews_expiring_or_expired_certificate(node, days, reason):
-    assert renewal_reason(node(days=days)) == reason
+def test_renews_in_the_last_third_unless_the_ca_ends_first(node, age, days, ca_days, code):
+    ca = authority(days=ca_days)
+    tls = {**node(ca, days=days, age=age), "authority": ca[1] + OTHER_CA[1], "ca_content": ca[1]}
+    assert renewal_reason(tls) == (code and Message(code))
+
+
+def test_finishes_an_interrupted_replacement_of_its_own_certificates(node, tmp_path):
+    tls = node()
+    (tmp_path / "node.key.new").touch()
+    assert renewal_reason(tls) == host_certificate.INTERRUPTED
+    assert renewal_reason({**tls, "issued": True, "certificate_content": (tmp_path / "node.crt").read_text()}) is None
 
 
 def test_certificate_from_another_ca_is_untrusted_unless_that_ca_is_in_the_ca_bundle(node):
     """A client that trusts only the new CA could no longer connect to the server to change it."""
     assert renewal_reason(node(issuer=OTHER_CA)) == host_certificate.UNTRUSTED
-    assert renewal_reason(node(issuer=OTHER_CA, days=-1)) == host_certificate.UNTRUSTED
+    assert renewal_reason(node(issuer=OTHER_CA, days=-1, age=2)) == host_certificate.UNTRUSTED
     issued = {**node(issuer=OTHER_CA), "issued": True, "certificate_content": "another"}
     assert renewal_reason(issued) == host_certificate.UNTRUSTED
     assert renewal_reason({**issued, "ca_content": CA[1] + OTHER_CA[1]}) == host_certificate.OTHER_CA

@@ -19,12 +19,12 @@ DAY = 24 * certificates.HOUR
 
 @pytest.fixture
 def authority():
-    return certificates.Authority.unknown()
+    return certificates.Authority.unknown(until=365 * DAY)
 
 
 def describe_client(client_files, authority, ca="", **more):
     pair = certificate.Pair(client_files["sslcert"], client_files["sslkey"])
-    return certificate.Certificate("", "", ca, authority=authority.pem(), days_left=30, client=pair, **more)
+    return certificate.Certificate("", "", ca, authority=authority.pem(), client=pair, **more)
 
 
 def install(pair, text):
@@ -47,7 +47,7 @@ def test_reports_why_a_client_certificate_needs_renewal(authority, tmp_path):
         == certificate.CERTIFICATE_MISSING
     )
     soon = authority.certificate_for(tmp_path / "soon", "chat", until=29 * DAY)
-    assert renewal_reason(soon, authority) == Message("TLS_CERT_EXPIRING", 30)
+    assert renewal_reason(soon, authority) == Message("TLS_CERT_EXPIRING", 29)
 
 
 def test_mismatched_pair_does_not_replace_the_installed_one(authority, tmp_path):
@@ -65,7 +65,7 @@ def test_certificate_and_key_are_replaced_together(authority, tmp_path):
     text = Path(renewed["sslcert"]).read_text()
     Path(f"{pair['key']}.new").write_text(Path(renewed["sslkey"]).read_text())
     install(pair, text)
-    assert renewal_reason(current, authority, name="") == Message("TLS_CERT_EXPIRING", 30)
+    assert renewal_reason(current, authority, name="") == Message("TLS_CERT_EXPIRING")
     assert Path(pair["certificate"]).read_text() == text and not (tmp_path / "has/client.key.new").exists()
 
 

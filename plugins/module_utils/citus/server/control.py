@@ -9,7 +9,7 @@ import subprocess
 import time
 from dataclasses import dataclass
 
-from ...host import files, fs, progress, systemd, wait
+from ...host import certificate, files, fs, progress, systemd, wait
 from ...host.errors import ConfigRejected
 from ...host.findings import Finding
 from .. import client, sandbox
@@ -17,7 +17,7 @@ from ..data_directory import read_postmaster_status, read_recovery_work
 from ..errors import Absent, Error, describe_error, format_error
 from ..patroni.spec import PatroniSpec, format_launcher_path
 from ..spec import SUPERUSER
-from .observe import Server, read_load_time
+from .observe import Server, is_patroni_reload_pending, read_load_time
 from .patroni import Patroni
 from .rollback import restore_previous_settings
 from .spec import BASE_LOCALE, ServerSpec
@@ -172,6 +172,10 @@ class _HbaError:
 def reload_or_roll_back(server: Server) -> None:
     """Reload the configuration. Roll it back if pg_hba.conf is invalid or new sessions fail."""
     spec, state = server.spec, server.state
+    is_unloaded = state.running and certificate.have_tls_files_changed_since(spec.tls, state.running.loaded)
+    has_new_certificate = state.tls.renewal or is_unloaded or is_patroni_reload_pending(spec)
+    if spec.patroni and has_new_certificate:
+        systemd.record_reload_time(f"{spec.patroni.unit}.pending", time.time())
     with server.connect() as session:
         query = "SELECT line_number, error FROM pg_hba_file_rules WHERE error IS NOT NULL ORDER BY 1"
         if rows := session.fetch_rows(_HbaError, query):
@@ -189,8 +193,10 @@ def reload_or_roll_back(server: Server) -> None:
             raise _make_rollback_error(error) from error
         if spec.patroni and state.patroni.is_running:
             # Patroni ignores a new certificate in a reload that finds its own file changed (Patroni.reload_config).
-            for _reload in range(2 if state.tls.renewal else 1):
+            for _reload in range(2 if has_new_certificate else 1):
                 _reload_and_wait(session, spec.patroni)
+    if spec.patroni and has_new_certificate:
+        systemd.record_reload_time(f"{spec.patroni.unit}.pending", 0)
 
 
 def _reload_and_wait(session: client.Session, patroni: PatroniSpec | None = None) -> None:

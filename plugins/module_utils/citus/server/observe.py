@@ -199,9 +199,15 @@ def _add_running_server(spec: DesiredServer, state: ServerState) -> ServerState:
         running=running,
         database=database,
         needs_reload=files.is_any_modified_after(paths, running.loaded)
-        or certificate.have_tls_files_changed_since(spec.tls, running.loaded),
+        or certificate.have_tls_files_changed_since(spec.tls, running.loaded)
+        or is_patroni_reload_pending(spec),
         versions=_collect_versions(spec, state.version, running, database),
     )
+
+
+def is_patroni_reload_pending(spec: ServerSpec) -> bool:
+    """Whether a run has reloaded PostgreSQL, and was interrupted before Patroni could load a new certificate."""
+    return bool(spec.patroni and systemd.read_reload_time(f"{spec.patroni.unit}.pending"))
 
 
 def find_host_problems(spec: ServerSpec) -> list[Finding]:

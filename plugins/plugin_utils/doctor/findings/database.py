@@ -265,7 +265,7 @@ def _check_application_connection(
     # An expired certificate fails verification, which is reported above.
     if 0 < left < case.limits.certificate_days * DAY:
         text = f"The certificate of the database at {endpoint} expires soon."
-        fix = case.format_playbook_command("citus")
+        fix = "" if database.expires in _list_ca_expiries(case) else case.format_playbook_command("citus")
         yield case.make_finding(
             "ENV_DATABASE_CERTIFICATE_EXPIRING", host, text, {"expires": f"in {format_duration(left)}"}, fix
         )
@@ -276,11 +276,17 @@ def _get_time(case: Diagnosis, host: str) -> float:
     return machine.clock.now if machine else 0
 
 
+def _list_ca_expiries(case: Diagnosis) -> set[float | None]:
+    states = (state for each in case.evidence.values() for state in (each.redis, each.citus) if state)
+    return {file.expires for state in states for path, file in state.certificates.items() if path.endswith("/ca.crt")}
+
+
 def _check_certificates(case: Diagnosis, host: str, role: str, state: ServiceState) -> Iterator[DoctorFinding]:
     for path, certificate in state.certificates.items():
         # With tags, a run would skip the Sentinels or the clients.
         fix, advice = case.format_playbook_command(role), {}
-        if path.endswith("/ca.crt") and certificate.expires is not None:
+        # A certificate that ends with its CA needs a new CA too.
+        if certificate.expires is not None and certificate.expires in _list_ca_expiries(case):
             fix, advice = "", {"recovery": "A run does not renew a CA. See docs/alerts/CertificateExpiring.md."}
         if certificate.expires is None:
             problem = "is not a valid certificate" if certificate.exists else "does not exist"

@@ -36,7 +36,7 @@ disk_free_ratio: 0.15
 disk_critical_ratio: 0.05
 memory_available_ratio: 0.1
 clock_offset_seconds: 0.1
-# Time until a certificate expires. A run renews certificates that expire within 30 days.
+# Time until a certificate expires. A run renews one at least 30 days before.
 certificate_expiry_seconds: 1209600
 # Age of a transaction, and WAL retained by a replication slot.
 transaction_seconds: 3600

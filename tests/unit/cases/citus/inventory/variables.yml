@@ -1,7 +1,7 @@
 accepts_numbers_at_range_limits:
   hosts:
     c: {says: {citus_port: 1, citus_shard_move_timeout: 10, citus_certificate_days: 31}}
-    w: {says: {citus_port: 65535, citus_shard_move_timeout: 604800, citus_certificate_days: 3650}}
+    w: {says: {citus_port: 65535, citus_shard_move_timeout: 604800, citus_certificate_days: 36500}}
 
 accepts_valid_tables:
   common:
@@ -106,18 +106,18 @@ rejects_numbers_below_minimum_and_empty_bind:
     - [VAR_OUT_OF_RANGE, citus_port, 1, 65535, 0, '[c]']
     - [VAR_OUT_OF_RANGE, citus_max_client_connections, 1, 10000, 0, '[c]']
     - [VAR_OUT_OF_RANGE, citus_shard_move_timeout, 10, 604800, 1, '[c]']
-    - [VAR_OUT_OF_RANGE, citus_certificate_days, 31, 3650, 30, '[c]']
+    - [VAR_OUT_OF_RANGE, citus_certificate_days, 31, 36500, 30, '[c]']
     - [VAR_EMPTY, citus_bind, '[c]']
 
 rejects_numbers_just_out_of_range:
   hosts:
-    c: {says: {citus_port: 65536, citus_max_client_connections: 10001, citus_shard_move_timeout: 604801, citus_certificate_days: 3651}}
+    c: {says: {citus_port: 65536, citus_max_client_connections: 10001, citus_shard_move_timeout: 604801, citus_certificate_days: 36501}}
     w: {says: {citus_max_client_connections: 10001, citus_shard_move_timeout: 9}}
   errors:
     - [VAR_OUT_OF_RANGE, citus_port, 1, 65535, 65536, '[c]']
     - [VAR_OUT_OF_RANGE, citus_max_client_connections, 1, 10000, 10001]
     - [VAR_OUT_OF_RANGE, citus_shard_move_timeout, 10, 604800, 604801, '[c]']
-    - [VAR_OUT_OF_RANGE, citus_certificate_days, 31, 3650, 3651, '[c]']
+    - [VAR_OUT_OF_RANGE, citus_certificate_days, 31, 36500, 36501, '[c]']
     - [VAR_OUT_OF_RANGE, citus_shard_move_timeout, 10, 604800, 9, '[w]']
 
 rejects_paths_that_the_sandbox_cannot_allow:

@@ -122,6 +122,27 @@ certificate-expiring:
             /etc/ssl/cistern-citus/node.crt:
               expires: 3678400
 
+certificate-expiring.with-its-ca:
+  fires:
+    have:
+      db1:
+        citus:
+          certificates:
+            /etc/ssl/cistern-citus/node.crt: {expires: 2036800}
+            /etc/ssl/cistern-citus/ca.crt: {expires: 2036800}
+    findings:
+      - db1 CERTIFICATE_EXPIRING
+      - db1 CERTIFICATE_EXPIRING
+    finding:
+      evidence: [A run does not renew a CA]
+      fix: ''
+  quiet:
+    have:
+      db1:
+        citus:
+          certificates:
+            /etc/ssl/cistern-citus/ca.crt: {expires: 3678400}
+
 certificate-missing:
   fires:
     have:
