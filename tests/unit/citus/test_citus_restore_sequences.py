@@ -8,6 +8,7 @@ import contextlib
 import itertools
 import shutil
 import tempfile
+import time
 from dataclasses import replace
 from pathlib import Path
 
@@ -64,8 +65,8 @@ class Cluster:
         return all(self.nodes[host].serves() for host in self.primaries)
 
     def add_point(self, name=""):
-        name = name or f"point{next(self.numbers)}"
-        self.points.insert(0, RestorePoint(name, NOON + len(self.points), "group0", POSITIONS))
+        name, at = (name, NOON + len(self.points)) if name else (f"point{next(self.numbers)}", time.time())
+        self.points.insert(0, RestorePoint(name, at, "group0", POSITIONS))
 
     def write(self):
         """Commit one transaction on all groups."""

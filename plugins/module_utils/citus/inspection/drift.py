@@ -30,10 +30,10 @@ from ..server.patroni import Patroni
 from ..server.plan import (
     check_etcd_hosts,
     check_pause,
+    check_unlogged_tables,
     is_open_to_proxies,
     list_warnings,
     plan_server_changes,
-    predict_role_change,
 )
 from ..server.spec import ServerSpec
 from ..server.state import ServerState
@@ -122,13 +122,15 @@ def describe_node(server: Server) -> NodeDrift:
         report = replace(report, health=Patroni(server).find_group_problems() if is_leader else [])
     try:
         steps = plan_server_changes(spec, state)
-        refuse_unconfirmed_risks([*steps, *predict_role_change(spec, state)], spec, state, spec.confirm)
+        refuse_unconfirmed_risks(steps, spec, state, spec.confirm)
     except Refused as refusal:
         return replace(report, refused=list(refusal.args))
     if (moved := check_etcd_hosts(spec, state)) and _is_etcd_available(server):
         return replace(report, refused=[moved])
     if paused := check_pause(spec, state):
         return replace(report, refused=[paused])
+    if emptied := check_unlogged_tables(spec, state):
+        return replace(report, refused=emptied)
     awaits_patroni = member is not None and not member.is_managed
     # An upgrade masks the old units on purpose.
     is_upgrading = report.upgrade and report.upgrade.progress != "active"

@@ -7,6 +7,7 @@ from collections.abc import Iterator, Sequence
 from ...host import files, haproxy, logrotate
 from ...host.errors import Refused
 from ...host.findings import Finding, Severity
+from ...host.safety import list_unconfirmed
 from ..patroni.spec import PROXY_COMMENT, PatroniSpec
 from ..session import STORED_SETTINGS
 from . import identity
@@ -17,7 +18,6 @@ from .steps import (
     CreateCluster,
     CreateStandby,
     InstallCertificate,
-    LeavePrimaryRole,
     PendingRestart,
     Reload,
     RemoveFile,
@@ -30,6 +30,7 @@ from .steps import (
     WriteFile,
     WritePatroniConfig,
     WriteSettings,
+    find_unlogged_risks,
 )
 
 # {pg_settings.source: (origin, remedy)} for values that do not come from a configuration file.
@@ -219,12 +220,14 @@ def check_pause(spec: DesiredServer, state: ServerState) -> Finding | None:
     return patroni.describe_pause(spec.host, consequence) if reasons else None
 
 
-def predict_role_change(spec: DesiredServer, state: ServerState) -> list[ServerStep]:
-    """Return a step if a later task of this run hands the node over to Patroni, restarts it or replaces it."""
-    if not spec.patroni:
+def check_unlogged_tables(spec: DesiredServer, state: ServerState) -> list[Finding]:
+    """Return the errors if a later task of this run hands the primary over to Patroni, restarts it or replaces it."""
+    restart = spec.patroni.restart if spec.patroni else "never"
+    if restart == "never" or (
+        restart == "if_needed" and state.patroni.is_managed and not find_restart_reasons(spec, state)
+    ):
         return []
-    is_due = {"if_needed": bool(find_restart_reasons(spec, state)) or not state.patroni.is_managed, "never": False}
-    return [LeavePrimaryRole()] if is_due.get(spec.patroni.restart, True) else []
+    return list_unconfirmed(find_unlogged_risks(spec, state), spec.confirm)
 
 
 def _plan_patroni_steps(cluster: str, spec: PatroniSpec, state: PatroniState) -> list[ServerStep]:

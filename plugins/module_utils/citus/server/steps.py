@@ -256,22 +256,6 @@ def find_unlogged_risks(spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
 
 
 @dataclass(frozen=True)
-class LeavePrimaryRole(ServerStep):
-    """Stands for a later task's switchover, restart or takeover, so that the run stops before any change."""
-
-    code, hazard = "CITUS_SWITCHOVER", Hazard(Effect.DESTROYS_DATA)
-
-    def describe(self) -> str:
-        return "let Patroni start the primary as a standby"
-
-    def find_risks(self, spec: ServerSpec, state: ServerState) -> Iterator[Risk]:
-        return find_unlogged_risks(spec, state)
-
-    def apply(self, target: Server) -> None:
-        """Do nothing, because the later task makes the change."""
-
-
-@dataclass(frozen=True)
 class Restart(_ClusterStep):
     code = "UNIT_RESTART"
     hazard = Hazard(Effect.BLOCKS_WRITES, "Nodes restart one at a time; a configuration that fails is rolled back.")

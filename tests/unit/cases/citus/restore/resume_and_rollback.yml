@@ -72,3 +72,7 @@ resumed_restore_does_not_reuse_an_older_restore_to_the_same_point:
     db1: noon by early of db1 as group 0
     db2: noon by early of db2 as group 1
     db3: noon by early of db3 as group 2
+
+refuses_latest_if_the_last_restore_has_replaced_its_data:
+  have: {journals: {db1: &restored {state: done, point: noon, finished_at: 1795900000, has_run_ended: true}, db2: *restored, db3: *restored}}
+  refused: [[RESTORE_LATEST_REPLACED, evening, noon]]

@@ -1,0 +1,46 @@
+"""A standby lacks its primary's unlogged tables, and must have room for its WAL."""
+
+from dataclasses import replace
+
+import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus.server import spec as server_spec
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import add_settings
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import check_unlogged_tables
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps import Restart
+from deep_merge import deep_merge
+from messages import extract_codes
+from test_citus_patroni import UNMANAGED, make_state, set_max_connections
+
+
+@pytest.mark.parametrize(
+    ("restart", "want", "have", "is_refused"),
+    [
+        ("switchover", {}, {}, True),
+        ("always", {"confirm": ["a", "chat"]}, {}, True),
+        ("always", {"confirm": ["chat:unlogged"]}, {}, False),
+        ("always", {"database": {"disposable_tables": ["sess*"]}}, {}, False),
+        ("if_needed", {}, {}, False),
+        ("if_needed", set_max_connections(200), {}, True),
+        ("if_needed", {}, UNMANAGED, True),
+        ("never", set_max_connections(200), {}, False),
+    ],
+)
+def test_inspection_refuses_a_run_that_would_empty_unlogged_tables(restart, want, have, is_refused):
+    server = make_state(deep_merge(want, {"patroni": {"restart": restart}}), {**have, "unlogged": ["sessions"]})
+    assert extract_codes(check_unlogged_tables(*server)) == ["CITUS_UNLOGGED_TABLES_EMPTIED"] * is_refused
+
+
+def test_restart_finds_tables_that_were_filled_after_the_inspection():
+    risks = Restart("17/citus", []).find_risks(*make_state(have={"unlogged": ["sessions"]}))
+    assert [risk.target for risk in risks] == ["chat:unlogged"]
+
+
+def test_smallest_volume_of_a_group_limits_the_wal_also_in_a_run_without_that_member(tmp_path, monkeypatch):
+    monkeypatch.setattr(server_spec, "CONFIG_ROOT", str(tmp_path))
+    request, _state = make_state({"conf": {"path": f"{tmp_path}/conf", "content": ""}, "data_dir": f"{tmp_path}/data"})
+    desired = add_settings(replace(request, group_volumes={"b": 512}), 1024, 2, None)
+    assert desired.settings["max_wal_size"] == desired.settings["max_slot_wal_keep_size"] == "128MB"
+    (tmp_path / "conf").write_text(desired.conf.text)
+    assert add_settings(request, 1024, 2, None).conf == desired.conf
+    alone = replace(request, patroni=replace(request.patroni, members=["a"]))
+    assert add_settings(alone, 1024, 2, None).settings["max_wal_size"] != "128MB"
