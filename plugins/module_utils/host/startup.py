@@ -15,7 +15,6 @@ import shutil
 import stat
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, field, replace
-from pathlib import PurePath
 from typing import Literal
 
 from . import files, fs, unit_paths
@@ -158,8 +157,8 @@ def advise_access(user: str, need: Need) -> tuple[str, str]:
     attributes = ""
     remedy = f"Restore that path so that {user} can {need.access} it. cistern.core.site restores Cistern's own files"
     with contextlib.suppress(OSError, ValueError, fs.UnsafePath):
-        path = PurePath(fs.realpath(need.path))
-        chain = [str(each) for each in (*reversed(path.parents), path)]
+        parts = fs.realpath(need.path).split("/")
+        chain = ["/".join(parts[: number + 1]) or "/" for number in range(len(parts))]
         # A directory on the way may be the cause.
         last = next((each for each in chain if _is_behind_closed_directory(user, each)), None)
         chain = chain[: chain.index(last)] if last else chain

@@ -61,7 +61,7 @@ def test_run_with_limit_selects_only_hosts_within_the_limit():
 
 @pytest.mark.parametrize(
     ("firewall", "has_drift", "is_connected", "is_selected"),
-    [(None, False, True, False), (None, True, True, True), (None, False, False, True), (True, False, False, False)],
+    [(None, False, True, False), (None, True, True, True), (None, False, False, True), (False, False, False, True)],
 )
 def test_all_cluster_nodes_are_selected_if_one_may_need_new_bus_rules(firewall, has_drift, is_connected, is_selected):
     variables = {"redis_mode": "cluster", "redis_cluster_replicas": 0, "cistern_firewall": firewall}
