@@ -62,6 +62,18 @@ class Member(CitusNode):
 
     def create_data(self):
         self._create()
+        # Patroni 5 registers no node until its CREATE DATABASE fails as a duplicate, which needs the default template.
+        command = [
+            self.bin_dir / "postgres",
+            "--single",
+            "-D",
+            self.data_dir,
+            "-c",
+            "shared_preload_libraries=",
+            "postgres",
+        ]
+        statement = b"CREATE DATABASE template1 TEMPLATE postgres"
+        subprocess.run(command, input=statement, capture_output=True, check=True, cwd="/", **AS_OS_USER)
         with (self.data_dir / "pg_hba.conf").open("a") as file:
             file.write("host replication all 127.0.0.0/8 trust\n")
         self.configure({name: settings.format_value(value) for name, value in settings.FAILOVER_SETTINGS.items()})

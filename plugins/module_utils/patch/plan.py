@@ -22,6 +22,7 @@ NEW_SERIES = {
     r"postgresql-\d+": "Remove or hold the package that depends on it, such as `postgresql`. For a major upgrade, see "
     "docs/citus/major-upgrade.md",
     r"etcd(-server)?": "Exclude it with `apt-mark hold`, or see docs/infrastructure/os-upgrade.md",
+    "patroni": "Exclude it with `apt-mark hold patroni`, or see the section Patroni of docs/citus/upgrade.md",
 }
 
 
@@ -52,10 +53,11 @@ def find_refusals(
         if each.name in excluded:
             remedy = f"Release it with `apt-mark unhold {shlex.quote(each.name)}`, or also hold its dependents"
             yield Finding("PATCH_CHANGES_HELD_PACKAGE", f"other updates require the excluded {change}", remedy)
-        # The first number of a version is the series of PostgreSQL, and it is part of the package's name.
-        numbers = 1 if re.fullmatch(r"postgresql-\d+", each.name) else 2
+        # The series of PostgreSQL is part of the package's name, so a new one is not among the servers.
+        is_postgresql = re.fullmatch(r"postgresql-\d+", each.name)
+        numbers = 1 if is_postgresql or each.name == "patroni" else 2
         old, new = (versions.parse(text)[:numbers] for text in (series.get(each.name, each.installed), each.version))
-        if old != new and (each.name in selection.servers or numbers == 1):
+        if old != new and (each.name in selection.servers or is_postgresql):
             for pattern, remedy in NEW_SERIES.items():
                 if re.fullmatch(pattern, each.name):
                     yield Finding("PATCH_NEW_SERIES", f"{change} is a new series of a server", remedy)

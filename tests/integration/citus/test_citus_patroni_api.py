@@ -4,7 +4,11 @@ import socket
 import ssl
 import subprocess
 
+import psutil
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.observe import OperationState
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.plan import plan_operation
+from ansible_collections.cistern.core.plugins.module_utils.citus.ha.spec import OperationSpec
 from ansible_collections.cistern.core.plugins.module_utils.citus.patroni import api
 from ansible_collections.cistern.core.plugins.module_utils.host import sandbox
 from local_patroni import PATRONI, PYTHON, LocalPatroni, Member, eventually
@@ -45,6 +49,24 @@ def test_idle_connections_do_not_block_a_stop(group):
     group.primary.process.terminate()
     group.primary.process.wait(60)
     assert not (group.primary.data_dir / "postmaster.pid").exists()
+
+
+def test_slow_promotion_is_no_reason_to_force_a_failover(template):
+    with LocalPatroni(template) as group:
+        group.start()
+        patroni = group.standby.patroni
+        recovery = psutil.Process(
+            group.standby.value("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")
+        )
+        recovery.suspend()
+        group.primary.stop()
+        eventually(lambda: "promoted self" in group.standby.log.read_text())
+        eventually(lambda: '"replica"' not in patroni.api.send_request("GET", "/cluster"))
+        state = OperationState(patroni.server.state.patroni, patroni.read_group())
+        assert plan_operation(OperationSpec(patroni.node, "failover", primary="w1"), patroni.spec, state) == []
+        recovery.resume()
+        eventually(lambda: patroni.read_group().leader == "w2")
+        group.wait_until_registered(group.standby)
 
 
 def test_patronictl_lists_the_members_and_removes_a_stopped_group(group, monkeypatch):

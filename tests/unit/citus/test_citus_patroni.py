@@ -283,6 +283,12 @@ def test_health_check_warns_if_a_citus_group_has_reduced_redundancy(group, codes
     assert extract_codes(evaluate_group_health(replace(HEALTHY, **group), 1, ["a", "b"])) == codes
 
 
+def test_health_check_quotes_an_unknown_state_and_suggests_no_rebuild():
+    members = [{"name": "a", "role": "leader", "state": "running"}, {"name": "b", "role": "replica", "state": "dozing"}]
+    found = evaluate_group_health(api.parse_group({"members": members}, True), 1, ["a", "b"])
+    assert [("state 'dozing'" in each.problem, each.remedy) for each in found] == [(True, "")] * 2
+
+
 def set_synchronous_standbys(names):
     return {"running": {"settings": {"synchronous_standby_names": {"setting": names}}}}
 
@@ -332,6 +338,14 @@ SYNCHRONOUS, BEHIND = "b sync_standby in archive recovery", "b replica streaming
         ("failover", ["b sync_standby starting"], "", ["CITUS_SWITCHOVER_NO_CANDIDATE"]),
         ("failover", ["b replica running", "c sync_standby stopped"], "b", ["CITUS_SWITCHOVER_NO_CANDIDATE"]),
         ("failover", ["b replica running"], "c", ["VAR_MISSING"]),
+        ("failover", ["a replica stopped", "b promoted running"], "", []),
+        ("failover", ["b replica running", "c promoted running"], "b", []),
+        ("failover", ["a promoted running", BEHIND], "", ["CITUS_PATRONI_STATE_UNCLEAR"]),
+        ("failover", ["a replica stopped", "b chief running"], "", ["CITUS_PATRONI_STATE_UNCLEAR"]),
+        ("failover", ["b quorum_standby running"], "", ["CITUS_PATRONI_STATE_UNCLEAR"]),
+        ("failover", ["b sync_standby dozing"], "", ["CITUS_PATRONI_STATE_UNCLEAR"]),
+        ("switchover", ["a leader dozing", BEHIND], "", ["CITUS_PATRONI_STATE_UNCLEAR"]),
+        ("failover", ["a leader running", SYNCHRONOUS, "c replica dozing"], "", ["CITUS_SWITCHOVER"]),
         ("switchover", ["a replica running", "b replica running"], "", ["CITUS_SWITCHOVER_NO_CANDIDATE"]),
     ],
 )

@@ -67,6 +67,7 @@ def test_operators_hold_on_a_server_that_cistern_does_not_hold_is_kept(name):
         ((CITUS, "14.4.0.citus-1", "14.4.1.citus-1"), "PATCH_NEW_SERIES"),
         (("etcd-server", "3.4.23-4", "3.5.16-1"), "PATCH_NEW_SERIES"),
         (("patroni", "4.0.7-1", "4.1.0-1"), None),
+        (("patroni", "4.1.5-1", "5.0.0-1"), "PATCH_NEW_SERIES"),
         (("libc6", "2.36-9", "2.36-10"), "PATCH_CHANGES_HELD_PACKAGE"),
     ],
     ids=str,

@@ -77,10 +77,15 @@ def _require_unpaused_group(spec: OperationSpec, patroni: PatroniSpec, state: Op
 
 def _plan_replacement(spec: OperationSpec, patroni: PatroniSpec, group: Group) -> list[OperationStep]:
     """The leader lock decides which member is the primary, because a failing primary is not listed as running."""
+    if group.lock_holder and group.lock_holder != spec.replaced:
+        return []
+    # Without a primary that can hand over to a standby, each plan below may propose to give up commits.
+    if group.unclear and not (group.leader and group.synchronous):
+        problem = f"Patroni reports a promotion in progress, or a value unknown to Cistern: {group.quote_unclear()}"
+        remedy = f"Wait and rerun. If that persists, see `journalctl --unit {patroni.unit}` there"
+        raise Refused(Finding("CITUS_PATRONI_STATE_UNCLEAR", problem, remedy))
     if not group.lock_holder:
         return _plan_failover(spec, patroni, group)
-    if group.lock_holder != spec.replaced:
-        return []
     if spec.operation == "failover" or not group.leader:
         return _plan_switchover_from_failing_primary(spec, patroni, group)
     return _plan_switchover(spec, patroni, group)

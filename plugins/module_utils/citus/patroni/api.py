@@ -18,6 +18,12 @@ from .health import Group
 QUERY_SECONDS, PATRONICTL_SECONDS = 5, 90
 # The states of a standby that accepts connections.
 STANDBY_STATES = ("streaming", "in archive recovery", "running")
+STANDBY_ROLES = ("replica", "sync_standby")
+# The states of a server that is down, from Patroni's postgresql/misc.py. An outdated list only causes a refusal.
+DOWN_STATES = (
+    *("", "stopping", "stopped", "stop failed", "crashed", "starting", "start failed", "restarting", "restart failed"),
+    *("creating replica", "running custom bootstrap script", "custom bootstrap failed"),
+)
 
 T = TypeVar("T")
 
@@ -103,6 +109,12 @@ class _Member:
     # Bytes, or "unknown".
     lag: object = 0
 
+    @property
+    def is_clear(self) -> bool:
+        # Patroni 3 appends the last state, as in "restart failed (stopped)".
+        state = self.state.partition(" (")[0]
+        return self.role in ("leader", *STANDBY_ROLES) and state in (*STANDBY_STATES, *DOWN_STATES)
+
 
 def parse_group(response: object, is_synchronous: bool) -> Group:
     """Extract the leader, standbys and pause state from Patroni's response to GET /cluster."""
@@ -117,9 +129,11 @@ def parse_group(response: object, is_synchronous: bool) -> Group:
         candidates=[each.name for each in streaming if each.role == "sync_standby" or not is_synchronous],
         is_paused=cluster.pause,
         lags={each.name: each.lag for each in members if isinstance(each.lag, int) and each.lag},
-        lock_holder=next((each.name for each in members if each.role == "leader"), ""),
+        # From Patroni 5, the leader has the role promoted until PostgreSQL has finished its recovery.
+        lock_holder=next((each.name for each in members if each.role in ("leader", "promoted")), ""),
         synchronous=[each.name for each in synchronous if each.state in STANDBY_STATES],
         stopped_synchronous=[each.name for each in synchronous if each.state not in STANDBY_STATES],
+        unclear={each.name: f"role {each.role!r}, state {each.state!r}" for each in members if not each.is_clear},
     )
 
 
@@ -158,7 +172,7 @@ class RegisteredMember:
     @property
     def has_shut_down(self) -> bool:
         """Patroni releases the leader lock and reports this state before it exits (Ha.shutdown in patroni/ha.py)."""
-        return self.state == "stopped" and self.role != "Leader"
+        return self.state == "stopped" and self.role.lower().replace(" ", "_") in STANDBY_ROLES
 
 
 def list_registered_members(config: str) -> list[RegisteredMember]:

@@ -27,6 +27,11 @@ class Group:
     synchronous: list[str] = field(default_factory=list)
     # The standbys that have every acknowledged commit, but whose server is stopped or starting.
     stopped_synchronous: list[str] = field(default_factory=list)
+    # {member: its quoted role and state}, if it is being promoted or either value is unknown to Cistern.
+    unclear: dict[str, str] = field(default_factory=dict)
+
+    def quote_unclear(self) -> str:
+        return "; ".join(f"{name} has the {text}" for name, text in self.unclear.items())
 
 
 def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> list[Finding]:
@@ -37,8 +42,9 @@ def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> 
     found = [
         Finding(
             "CITUS_STANDBY_NOT_STREAMING",
-            f"{name} does not replicate from the primary of group {number}",
-            suggest_rebuild(name) if name in group.members else "",
+            f"{name} does not replicate from the primary of group {number}"
+            + (f" ({group.unclear[name]})" if name in group.unclear else ""),
+            suggest_rebuild(name) if name in group.members and name not in group.unclear else "",
             severity=Severity.WARNING,
             values={"host": name, "group": number},
         )
@@ -48,7 +54,8 @@ def evaluate_group_health(group: Group, number: int, members: Iterable[str]) -> 
     if group.is_paused:
         found.append(_describe_no_failover(number, "paused", "Patroni is paused; see docs/alerts/PatroniPaused.md"))
     elif not group.candidates:
-        found.append(_describe_no_failover(number, "no_candidate", "it has no up-to-date standby"))
+        reason = group.quote_unclear() or "it has no up-to-date standby"
+        found.append(_describe_no_failover(number, "no_candidate", reason))
     return found
 
 

@@ -139,12 +139,15 @@ def _check_primary(case: Diagnosis, number: int, hosts: Sequence[str], host: str
     # With --limit and without Patroni's view, an excluded member may be the primary.
     elif not primaries and (_get_patroni_view(case, hosts) or all(each in case.evidence for each in hosts)):
         text = f"Group {number} has no primary, so queries that need it fail."
-        finding = case.make_finding("CITUS_NO_PRIMARY", host, text, {"members": join_names(hosts)}, show)
+        view = _get_patroni_view(case, hosts)
+        values = {"members": join_names(hosts), **({"patroni": view.quote_unclear()} if view and view.unclear else {})}
+        finding = case.make_finding("CITUS_NO_PRIMARY", host, text, values, show)
         yield case.name_suspects(finding, hosts)
 
 
 def _explain_standby(case: Diagnosis, problem: Problem) -> Cause:
-    if problem.finding.values.get("host") == problem.host:
+    view = _get_patroni_view(case, [problem.host])
+    if problem.finding.values.get("host") == problem.host and not (view and problem.host in view.unclear):
         rebuild = case.format_playbook_command(
             "citus_rebuild", f"-e cistern_target={quote_shell_argument(problem.host)}"
         )
