@@ -11,6 +11,7 @@ plugin_routing:
     citus_observe: {action_plugin: cistern.core.plain}
     citus_password: {action_plugin: cistern.core.report}
     citus_table: {action_plugin: cistern.core.report}
+    citus_update_paths: {action_plugin: cistern.core.plain}
     client_certificate: {action_plugin: cistern.core.plain}
     env_file: {action_plugin: cistern.core.report}
     proxy_health: {action_plugin: cistern.core.report}

@@ -1,12 +1,12 @@
 ---
 # Upgrades PostgreSQL to its latest minor release and Citus to citus_version: the workers one at a time, then the coordinator.
-# Each node tests the new libraries before it restarts.
+# It first checks that the packages can update the extensions, and returns to the old packages after a failure.
 #
 #   ansible-playbook -i inventories/<environment> cistern.core.citus_upgrade -e cistern_target=<database>
 #
 # Without citus_version, the cluster keeps its series. Page: docs/citus/upgrade.md.
 # After a change of postgresql_version, add -e cistern_confirm=<database> to upgrade all nodes together with pg_upgrade.
-# Variables: citus_upgrade_link, citus_upgrade_rehearse. Page: docs/citus/major-upgrade.md.
+# Variables: citus_upgrade_link, citus_upgrade_rehearse, citus_upgrade_undo. Page: docs/citus/major-upgrade.md.
 # Tags: citus, citus_upgrade, citus_install, citus_configure, citus_topology, citus_tables, citus_backup, monitoring.
 # Select only the first two. The others are those of the roles that finish a major upgrade. Validation runs with every tag.
 

@@ -19,7 +19,7 @@ description:
 author: Cistern (@cistern)
 version_added: 1.0.0
 options:
-  name: {description: "The packages, as C(name) or C(name=version).", type: list, elements: str, required: true}
+  name: {description: "The packages, as C(name), C(name=version) or a path.", type: list, elements: str, required: true}
   state:
     description: With V(latest), installed packages are upgraded too.
     type: str
@@ -28,6 +28,7 @@ options:
   update_cache: {description: Update the package lists before an installation., type: bool, default: false}
   cache_valid_time: {description: The age in seconds below which the lists are not updated., type: int, default: 0}
   allow_change_held_packages: {description: Also install packages that are held., type: bool, default: false}
+  allow_downgrade: {description: Also install older versions., type: bool, default: false}
   dpkg_options: {description: Further arguments of dpkg., type: list, elements: str, default: []}
 """
 EXAMPLES = r"""

@@ -42,6 +42,7 @@ options:
     required: true
   restore_state: {description: The directory of the journal of a restore., type: str, required: true}
   link: {description: Whether to use hard links instead of copying the data., type: bool, default: false}
+  undo: {description: Whether to return to the data that an upgrade has kept., type: bool, default: false}
   backup: {description: The C(unit) prefix and the C(state) directory of the backup jobs., type: dict}
 """
 EXAMPLES = r"""

@@ -9,7 +9,6 @@ import datetime
 import os
 import subprocess
 import sys
-import tempfile
 
 import citus_ha  # sets sys.path for the imports below
 
@@ -66,9 +65,7 @@ def run() -> bool:
     playbook, cluster = citus_ha.Playbook(INVENTORY), citus_groups.Cluster(inventories=[INVENTORY])
     size, version = fill(cluster), cluster.nodes["coord1"].value("SELECT current_setting('citus.version')")
     copied = measure(playbook, cluster, link=False)
-    with tempfile.TemporaryDirectory() as directory:
-        upgraded = upgrade_data.read_upgraded_cluster(INVENTORY, NEW, directory)
-    upgrade_data.go_back(playbook, upgraded, OLD, NEW)
+    upgrade_data.go_back(playbook)
     linked = measure(playbook, cluster, link=True)
     text = f"| Method | Outage |\n|---|---:|\n| Copy | {copied:.0f} s |\n| Hard links | {linked:.0f} s |\n"
     text += f"\nMeasured on {datetime.date.today()}, with all hosts on one machine ({os.cpu_count()} cores); "

@@ -1,12 +1,10 @@
 """A database with every kind of object that a major upgrade must keep, and the checksums of its contents."""
 
 import json
-import re
 from pathlib import Path
 
 import citus_groups
 import citus_transfers
-import instances
 import psycopg
 
 SCHEMA = (
@@ -62,20 +60,8 @@ def read_upgraded_cluster(inventory: str, version: str, directory: str) -> citus
     return citus_groups.Cluster(inventories=[inventory, str(overlay)])
 
 
-def go_back(playbook, cluster, old: str, new: str) -> None:
-    """Follow the section "Go back" of the page. `cluster` is a citus_groups.Cluster with the new version."""
-    page = (instances.ROOT / "docs/citus/major-upgrade.md").read_text(encoding="utf-8")
-    script = re.findall(r"## Go back.*?```sh\n(.*?)```", page, re.DOTALL)[0]
-    script = re.sub(r"\b1[57]\b", lambda found: {"15": old, "17": new}[found[0]], script)
-    primaries = [*cluster.wait_until_redundant().values()]
-    for node in sorted(cluster.nodes.values(), key=lambda node: node in primaries):
-        node.run(f"set -e\n{script}")
-    output = playbook.run(fails=True).output
-    assert "BACKUP_STANZA_MISMATCH" in output, output
-    for node in filter(lambda node: node.is_primary(), cluster.nodes.values()):
-        node.run(
-            re.findall(rf"sudo -u postgres pgbackrest \S+ --stanza=chat-group{node.group} stanza-upgrade", output)[0]
-        )
-    playbook.run()
-    for node in cluster.nodes.values():
-        node.run(f"rm -r /var/lib/postgresql/{new}/citus")
+def go_back(playbook) -> None:
+    """Undo the upgrade. The inventory has the old version."""
+    playbook.run(
+        {"cistern_target": "chat", "cistern_confirm": "chat", "citus_upgrade_undo": True}, name="citus_upgrade"
+    )

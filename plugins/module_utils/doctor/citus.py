@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
+import re
 import socket
 from dataclasses import dataclass, field
 from typing import Literal
@@ -12,7 +14,7 @@ from ..backup.citus.listing import list_restore_points
 from ..backup.errors import BackupFailed
 from ..backup.pgbackrest import PgBackRest, Stanza
 from ..backup.probe import build_launcher
-from ..citus import access, data_directory, membership, session
+from ..citus import access, data_directory, membership, session, update_paths
 from ..citus.catalog import CREATED_USERS
 from ..citus.catalog_objects import QUERY, CatalogObject
 from ..citus.cluster import find_health_problems
@@ -27,6 +29,7 @@ from ..citus.state import Metadata
 from ..etcd import api, health, observe
 from ..etcd.spec import UNIT
 from ..host import fs, logs, packages, records, sandbox, systemd, wait
+from ..host.errors import Refused
 from ..host.findings import Finding
 from . import activity, service, wal_archive
 from .activity import Activity, SequenceUsage
@@ -142,7 +145,7 @@ def collect_node_state(
             for address in server.addresses
         },
         updates=packages.query_package_updates(server.packages),
-        series=packages.query_newer_series(server.packages),
+        series=_find_newer_series(server, may_download=bool(metadata and metadata.group == 0)),
         certificates={path: service.read_certificate_file(path) for path in server.certificates},
         data=data,
         metadata=metadata,
@@ -159,6 +162,19 @@ def collect_node_state(
         hidden=records.load(list[HiddenTables], hidden or []),
         ports=sorted({each.port for each in sockets}),
     )
+
+
+def _find_newer_series(server: CitusServer, may_download: bool) -> dict[str, packages.Update]:
+    """A series of Citus counts only if its package can update the extensions."""
+    found = packages.query_newer_series(server.packages)
+    for name in [each for each in found if not re.fullmatch(r"postgresql-\d+", each)]:
+        newest, options = found.pop(name), ("-o", "Acquire::Retries=0", "-o", "Acquire::http::Timeout=5")
+        query = "SELECT json_object_agg(extname, extversion) FROM pg_extension"
+        installed = records.load(dict[str, str], (may_download and run_json_query(server, query)) or {}).items()
+        with contextlib.suppress(Refused):
+            if version := update_paths.find_working_release(options, re.sub(r"[\d.]+$", "", name), installed):
+                found[name] = dataclasses.replace(newest, offered=version)
+    return found
 
 
 def read_backups(repository: Repository, user: str = "postgres") -> BackupState:

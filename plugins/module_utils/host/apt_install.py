@@ -34,6 +34,7 @@ class Installation:
     update_cache: bool = False
     cache_valid_time: int = 0
     allow_change_held_packages: bool = False
+    allow_downgrade: bool = False
     dpkg_options: list[str] = field(default_factory=list)
 
 
@@ -85,6 +86,7 @@ def _measure_age_of_lists() -> float:
 def _run_installation(request: Installation, *arguments: str) -> str:
     options = [f"--option=Dpkg::Options::={each}" for each in (*apt_commands.KEEP_CONFIGURATION, *request.dpkg_options)]
     options += ["--allow-change-held-packages"] if request.allow_change_held_packages else []
+    options += ["--allow-downgrades"] if request.allow_downgrade else []
     command = [*_APT_GET, *options, "--no-install-recommends", "install", *arguments]
     try:
         return apt_commands.require("APT_INSTALL_FAILED", "Correct that on the host, and rerun", *command)

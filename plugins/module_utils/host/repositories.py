@@ -237,6 +237,14 @@ def choose_version(
     )
 
 
+def download_lists(directory: str, query: Query, keys: Mapping[str, str] | None = None) -> tuple[list[str], list[str]]:
+    """Return the options for the lists of the query's sources and, if a package needs them, of the host's own."""
+    keys = keys or {source.name: fetch_signing_key(source) for source in query.sources}
+    options = download_package_lists(directory, query.sources, keys)
+    others = [each.name for each in query.packages if not find_package(options, each.name, query.sources)]
+    return options, download_host_lists(f"{directory}/host", others) if others else []
+
+
 def find_candidates(query: Query) -> Candidates:
     """Verify the repositories, and choose the version of each package. Raises Missing."""
     listed = apt_sources.list_entries()
@@ -244,13 +252,11 @@ def find_candidates(query: Query) -> Candidates:
         raise Missing(conflict)
     keys = {source.name: fetch_signing_key(source) for source in query.sources}
     with fs.temporary_directory("cistern-apt-") as directory:
-        options = download_package_lists(directory, query.sources, keys)
+        options, host_options = download_lists(directory, query, keys)
         for entries in apt_sources.find_other_entries(query.sources, query.path, listed):
             errors = [check_host_entry(f"{directory}/listed", each) for each in entries if each.path != query.path]
             if errors and all(errors):
                 raise Missing(errors[0])
-        others = [each.name for each in query.packages if not find_package(options, each.name, query.sources)]
-        host_options = download_host_lists(f"{directory}/host", others) if others else []
         install = [choose_version(options, package, query.sources, host_options) for package in query.packages]
     installed = run_command("dpkg-query", "--show", "--showformat", "${Package}=${Version}\n").stdout.split()
     contents = {source.key_path: keys[source.name] for source in query.sources}

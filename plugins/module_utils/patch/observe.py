@@ -7,7 +7,7 @@ import shlex
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
-from ..citus import client, collations, errors, extension
+from ..citus import client, collations, errors, extension, update_paths
 from ..host import fs, packages, services
 from ..host.boot import find_reboot_reason
 from ..host.errors import Failed
@@ -41,6 +41,7 @@ def observe(spec: PatchSpec) -> PatchState:
         refusals=[
             *find_refusals(transaction, selection, holds, _read_extension_series(installed)),
             *_check_space(updates),
+            *_check_update_paths(spec.machine, updates),
         ],
         versions={name: each.version for name, each in installed.items()},
         running=[each.unit for each in running],
@@ -66,6 +67,16 @@ def _read_extension_series(installed: Mapping[str, packages.Package]) -> dict[st
             if version := re.search(r"^default_version *= *'(.+)'", control, re.MULTILINE):
                 found[name] = version[1]
     return found
+
+
+def _check_update_paths(machine: Machine, updates: Sequence[Update]) -> Iterator[Finding]:
+    for node in machine.citus:
+        for each in (each for each in updates if each.name.startswith(f"postgresql-{node.config_dir.split('/')[-2]}")):
+            try:
+                files = update_paths.read_package([], f"{each.name}={each.version}")
+                yield from update_paths.find_gaps(update_paths.list_extensions(node.connection), files)
+            except errors.FAILURES as error:
+                yield errors.describe_error(error)
 
 
 def _check_space(updates: Sequence[Update]) -> Iterator[Finding]:

@@ -215,15 +215,19 @@ class _Hosts:
         errors = [*find_hosts_that_skipped_role(self.variables, self.hosts, self.register)]
         lost: list[str] = []
         nodes, is_upgrading = self.cluster.nodes, self.request.operation == "citus_upgrade"
-        stage = major_upgrade.find_stage(nodes, self.reports) if is_upgrading and not has_errors else ""
+        is_undo = is_upgrading and boolean(self.variables.get("citus_upgrade_undo") or False, strict=False)
+        stage = major_upgrade.find_stage(nodes, self.reports, is_undo) if is_upgrading and not has_errors else ""
         installed = series.find_installed_series(nodes, self.observed)
         self.result = dataclasses.replace(self.result, major_upgrade=stage, citus_series=installed)
         # The other checks would describe the new version, which has no data until the upgrade has activated it.
         if unfinished := [*major_upgrade.refuse_other_runs(nodes, self.reports, is_upgrading)]:
             return unfinished, self.result
+        undoes = stage == "undo" or any(each.upgrade and each.upgrade.is_undo for each in self.reports.values())
+        if is_undo and not (undoes or has_errors):
+            return [major_upgrade.refuse_undo(nodes[0])], self.result
         if stage not in ("", "follow_up"):
             errors += major_upgrade.validate(nodes, self.reports, stage, self._list_upgrade_confirmations())
-            errors += self._find_unfinished_restores() if stage == "begin" else ()
+            errors += self._find_unfinished_restores() if stage in ("begin", "undo") else ()
             return errors, self.result
         if not (has_errors or errors) and (renamed := self._find_renamed_clusters()):
             # The other checks would describe the empty database cluster that has the new name.

@@ -13,8 +13,9 @@ from .groups import Reports, split_into_groups
 from .spec import Node
 
 
-def format_command(database: str) -> str:
-    return f"cistern.core.citus_upgrade -e cistern_target={database} -e cistern_confirm={database}"
+def format_command(database: str, is_undo: bool = False) -> str:
+    option = " -e citus_upgrade_undo=true" if is_undo else ""
+    return f"cistern.core.citus_upgrade -e cistern_target={database}{option} -e cistern_confirm={database}"
 
 
 def find_old_cluster(node: Node, report: NodeDrift) -> InstalledCluster | None:
@@ -23,10 +24,19 @@ def find_old_cluster(node: Node, report: NodeDrift) -> InstalledCluster | None:
     return next((each for each in older if each.cluster == node.cluster), None)
 
 
-def find_stage(nodes: Sequence[Node], reports: Reports) -> Stage:
+def find_newer_cluster(node: Node, report: NodeDrift) -> InstalledCluster | None:
+    newer = (each for each in report.other_clusters if int(each.version) > int(node.postgresql_version))
+    return next((each for each in newer if each.cluster == node.cluster), None)
+
+
+def find_stage(nodes: Sequence[Node], reports: Reports, is_undo: bool = False) -> Stage:
     """Return the stage at which citus_upgrade continues, or "" if the major version is the inventory's."""
     inspected = [(node, reports[node.host]) for node in nodes if node.host in reports]
     journals = [(node, report.upgrade) for node, report in inspected if report.upgrade]
+    if any(each.is_undo and each.progress != "active" for _node, each in journals) or (
+        is_undo and any(find_newer_cluster(*each) for each in inspected)
+    ):
+        return "undo"
     # Only the follow-up of an earlier upgrade may be missing, and runs have done its essential parts.
     progress = [
         each.progress
@@ -51,6 +61,11 @@ def refuse_other_runs(nodes: Sequence[Node], reports: Reports, is_upgrading: boo
             return
 
 
+def refuse_undo(node: Node) -> Finding:
+    problem = f"no node has a later version than postgresql_version, which is {node.postgresql_version}"
+    return Finding("CITUS_UNDO_UNSAFE", problem, "Set it to the version before the upgrade", "citus_upgrade_undo")
+
+
 def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: Collection[str]) -> Iterator[Finding]:
     """Yield the reasons why citus_upgrade cannot run this stage."""
     database = nodes[0].database
@@ -58,7 +73,9 @@ def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: C
         problem = (
             f"the upgrade to PostgreSQL {nodes[0].postgresql_version} stops all nodes of {database} for some minutes"
         )
-        remedy = f"See docs/citus/major-upgrade.md, and run {format_command(database)}"
+        if stage == "undo":
+            problem = f"going back stops all nodes of {database}, and loses every write since the upgrade"
+        remedy = f"See docs/citus/major-upgrade.md, and run {format_command(database, stage == 'undo')}"
         yield Finding("CITUS_UPGRADE_UNCONFIRMED", problem, remedy)
     # A machine that is lost for good must not keep the others stopped.
     lost = () if stage == "begin" else confirmed
@@ -72,14 +89,18 @@ def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: C
         yield Finding("CITUS_TARGET_EXCLUDED", problem, f"Remove --limit. If a machine is lost, {if_lost}", "--limit")
     for members in split_into_groups(nodes) if stage in ("verify", "activate") and not excluded else ():
         journals = [reports[each.host].upgrade for each in members if each.host in reports]
-        if not any(each and each.is_primary for each in journals):
+        # Without hard links, the upgrade must finish on the other nodes before it can be undone.
+        if not any(each and (each.is_primary or not each.uses_links) for each in journals):
             problem = (
                 f"only the primary of the group of {members[0].host} has the new version's data, and it is missing"
             )
-            remedy = "Start that machine, or see the section Go back in docs/citus/major-upgrade.md"
+            remedy = "Start that machine, or see the section Use hard links in docs/citus/major-upgrade.md"
             yield Finding("CITUS_PRIMARY_UNKNOWN", problem, remedy)
-    for node in nodes if stage == "begin" and not excluded else ():
-        if reason := _find_other_change(node, reports[node.host]):
+    for node in nodes if stage in ("begin", "undo") and not excluded else ():
+        report = reports.get(node.host)
+        if not report or (stage == "undo" and report.upgrade and report.upgrade.is_undo):
+            continue
+        if reason := _find_other_change(node, report):
             remedy = (
                 "Run cistern.core.citus with the old postgresql_version first. Delete removed nodes from the inventory"
             )
@@ -88,7 +109,7 @@ def validate(nodes: Sequence[Node], reports: Reports, stage: Stage, confirmed: C
 
 def _find_other_change(node: Node, report: NodeDrift) -> str:
     """Name a change that the new version would have to apply before it could admit clients."""
-    old = find_old_cluster(node, report)
+    old = find_old_cluster(node, report) or find_newer_cluster(node, report)
     if not old or not node.is_present:
         return "is being added or removed"
     if report.tls.renewal:

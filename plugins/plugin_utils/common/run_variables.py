@@ -11,12 +11,13 @@ from .. import ansible_compat
 RUN_VARIABLES = (
     *("cistern_confirm", "cistern_target", "redis_remove_data", "citus_remove_data", "citus_upgrade_link"),
     *("redis_restore_to", "redis_restore_source", "redis_restore_families", "citus_restore_to", "citus_restore_source"),
-    *("citus_restore_replaces_source", "cache_flush", "cache_event", "cache_family"),
+    *("citus_restore_replaces_source", "citus_upgrade_undo", "cache_flush", "cache_event", "cache_family"),
 )
 _SWITCHES = (
     "redis_remove_data",
     "citus_remove_data",
     "citus_upgrade_link",
+    "citus_upgrade_undo",
     "citus_restore_replaces_source",
     "cache_flush",
 )

@@ -30,6 +30,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "series_error": lambda variables: str(citus_package.check_offered_series(ClusterModel(variables)) or ""),
     "apt_query": lambda variables: citus_package.build_apt_query(ClusterModel(variables)),
     "packages": lambda variables: citus_package.plan_package_changes(ClusterModel(variables)),
+    "replacement_query": lambda variables: citus_package.build_replacement_query(ClusterModel(variables)),
     "observation": citus_observation.build_request,
     "changes": lambda variables: ServerModel(variables).plan_provisioning(),
     "catalog": lambda variables: citus_catalog.plan_changes(ClusterModel(variables)),

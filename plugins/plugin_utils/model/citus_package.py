@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import hashlib
 import pathlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
@@ -50,6 +51,9 @@ class PackageChanges:
     replaced: list[str]
     # The installed Citus extensions.
     extensions: list[str]
+    is_extension_outdated: bool
+    # The directory for copies of the old packages. It changes with any node's extensions, which makes them useless.
+    copies: str
 
 
 def find_upgrades(offered: Iterable[str], installed: Mapping[str, Package]) -> dict[str, Upgrade]:
@@ -146,6 +150,14 @@ def build_apt_query(model: ClusterModel) -> Query:
     return Query([*map(attach_signing_key, _list_sources(model))], packages, SOURCES_FILE)
 
 
+def build_replacement_query(model: ClusterModel) -> Query:
+    """Like build_apt_query(), for the packages with extensions that an upgrade has not installed yet."""
+    plan, query = plan_package_changes(model), build_apt_query(model)
+    others = [WantedPackage(name, name) for name in model.node.database_packages if name.startswith("postgresql-")]
+    names = plan.missing if model.validated.major_upgrade else plan.upgrades
+    return dataclasses.replace(query, packages=[each for each in (*query.packages, *others) if each.name in names])
+
+
 def check_patroni_candidate(model: ClusterModel) -> Finding | None:
     """Return an error if the Patroni version that APT would install is too old."""
     [candidate] = model.results.require(Register.PATRONI_OFFERED, Candidates).install
@@ -165,6 +177,9 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
         for name, package in series.select_citus_packages(node, installed).items()
         if node.package in upgrades
     }
+    found = (each for report in model.reports.values() for each in report.database.extensions.values())
+    in_cluster = sorted({(each.name, each.installed_version) for each in found if each.installed_version})
+    own = {name: each for name, each in model.report.database.extensions.items() if each.installed_version}
     return PackageChanges(
         missing=missing,
         is_server_missing=any(name in missing for name in packages.held),
@@ -179,5 +194,7 @@ def plan_package_changes(model: ClusterModel) -> PackageChanges:
         upgrades=upgrades,
         downgrades=find_downgrades(upgrades | replaced),
         replaced=[name for name in replaced if name != node.package],
-        extensions=[name for name, each in model.report.database.extensions.items() if each.installed_version],
+        extensions=[*own],
+        is_extension_outdated=any(each.installed_version != each.default_version for each in own.values()),
+        copies=f"/var/cache/cistern-citus-{node.cluster}/{hashlib.sha256(str(in_cluster).encode()).hexdigest()[:12]}",
     )

@@ -23,6 +23,7 @@ class UpgradeOptions:
     nodes: list[module_spec.Node]
     restore_state: str
     link: bool
+    undo: bool
     backup: BackupJobs | None
     problems: list[Finding]
 
@@ -36,6 +37,7 @@ class UpgradeModel(ServerModel):
             nodes=[each.location for each in self.nodes],
             restore_state=node.backup_state_dir,
             link=self.is_enabled("citus_upgrade_link"),
+            undo=self.validated.major_upgrade == "undo",
             backup=BackupJobs(node.backup_unit, node.backup_state_dir) if node.backup else None,
             problems=self.list_problems(),
         )
@@ -51,6 +53,9 @@ class UpgradeModel(ServerModel):
             roles = [results[each.host].is_primary if each.host in results else None for each in members]
             if None not in roles and roles.count(True) != 1:
                 problem = f"the group of {members[0].host} has {roles.count(True)} primaries"
+                if self.validated.major_upgrade == "undo":
+                    remedy = "It was added after the upgrade, or has lost that data. See docs/citus/major-upgrade.md"
+                    return [Finding("CITUS_UNDO_UNSAFE", f"in the old data, {problem}", remedy)]
                 return [Finding("CITUS_PRIMARY_UNKNOWN", problem, "Repair it with the old postgresql_version")]
         return [*found.values()]
 

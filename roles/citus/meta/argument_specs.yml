@@ -614,6 +614,13 @@ argument_specs:
           - B(Operation argument:) applies to one run.
         type: bool
         default: false
+      citus_upgrade_undo:
+        description:
+          - Whether to undo a major upgrade, which loses all later writes. O(cistern.core.citus#role:provision:postgresql_version) must be the previous
+            version, and C(cistern_confirm) needs the database name.
+          - B(Operation argument:) applies to one run.
+        type: bool
+        default: false
       cistern_target:
         description:
           - Name of the cluster's database.

@@ -29,6 +29,10 @@ __citus_local_session: "{{ lookup('cistern.core.spec', 'citus.local_session') }}
 __citus_major_upgrade: "{{ lookup('cistern.core.spec', 'citus.major_upgrade') }}"
 __citus_upgrade_problems: "{{ lookup('cistern.core.spec', 'citus.upgrade_problems') }}"
 
+# The failures of a minor upgrade on all nodes so far.
+__citus_failures: >-
+  {{ ansible_play_hosts | map('extract', hostvars) | map(attribute='__citus_failure', default='') | select | list
+  + (['A node is unreachable'] if __citus_node.has_failed_peer else []) }}
 __citus_upgrades: "{{ not ansible_check_mode and not citus_upgrade_rehearse | default(false) | bool }}"
 __citus_upgrade_incomplete: |-
   [CITUS_UPGRADE_INCOMPLETE] Correct the cause and repeat the command, which finishes the upgrade. See docs/citus/major-upgrade.md.

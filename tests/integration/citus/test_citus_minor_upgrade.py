@@ -5,7 +5,8 @@ import sys
 import plays
 import pytest
 import yaml
-from ansible_collections.cistern.core.plugins.module_utils.citus import access
+from ansible_collections.cistern.core.plugins.module_utils.citus import access, update_paths
+from ansible_collections.cistern.core.plugins.module_utils.citus.spec import Connection
 from instances import ROOT
 from local_citus import APPLICATION, DATABASE, LOCAL_DDL, MEMBERSHIPS, LocalCitus, create_node_template
 
@@ -36,11 +37,11 @@ def node():
         yield node
 
 
-def update_extensions(node, directory, repair):
-    """Run the task with `repair` in place of the model's statement. Return the output."""
+def update_extensions(node, directory, repair, endings=("ROLLBACK", "COMMIT")):
+    """Run the tasks with `repair` in place of the model's statement. Return the output."""
     tasks = yaml.safe_load((ROOT / "roles/citus/tasks/operations/upgrade_minor.yml").read_text())
-    [task] = [each for each in tasks if each["name"].startswith("Update the extensions")]
-    [resolve] = [each for each in tasks if each["name"].startswith("Resolve")]
+    [update] = yaml.safe_load((ROOT / "roles/citus/tasks/operations/upgrade_extensions.yml").read_text())
+    task = update["block"][-1]
     [finish] = [each for block in tasks for each in block.get("block", []) if each["name"].startswith("Finish")]
     arguments = task["community.postgresql.postgresql_query"]
     arguments["query"] = ["{{ repair }}" if "citus.access_repair" in each else each for each in arguments["query"]]
@@ -53,10 +54,12 @@ def update_extensions(node, directory, repair):
         "repair": f"{{{{ lookup('file', '{directory}/repair.sql') }}}}",
         "__citus_node": {"socket_dir": str(node.socket_dir), "is_primary": True},
         "__citus_local_session": {"PGOPTIONS": LOCAL_DDL},
-        "__citus_packages": {"extensions": node.value("SELECT array_agg(extname::text) FROM pg_extension")},
+        "__citus_packages": {"extensions": ["citus"], "is_extension_outdated": True},
+        "__citus_failures": "{{ [__citus_failure | default('')] | select | list }}",
     }
     play = {"hosts": "localhost", "connection": "local", "gather_facts": False, "vars": variables}
-    play["tasks"] = [resolve, task, finish]
+    play["tasks"] = [{**update, "vars": {"__citus_ending": each}} for each in endings]
+    play["tasks"].append({**finish, "when": f"__citus_failures == [] and {'COMMIT' in endings}"})
     (directory / "play.yml").write_text(yaml.dump([play]))
     return plays.Play([f"{directory}/play.yml", "-i", "localhost,"]).communicate(300)[0]
 
@@ -65,9 +68,22 @@ def test_update_of_the_extension_commits_only_with_the_repair_of_access(node, tm
     output = update_extensions(node, tmp_path, "SELECT 1 / 0")
     assert "division by zero" in output and node.sql(STATE) == [(False, True)], output
     repair = access.build_repair(access.build_query(MEMBERSHIPS, 30000))
+    output = update_extensions(node, tmp_path, repair, ["ROLLBACK"])
+    assert "changed=0" in output and "rescued=0" in output and node.sql(STATE) == [(False, True)], output
     for changed in (1, 0):
         output = update_extensions(node, tmp_path, repair)
         assert f"changed={changed}" in output and node.sql(STATE) == [(True, False)], output
     assert node.sql("SELECT gid FROM pg_prepared_xacts") == []
     assert "failed=0" in output and "Finish the upgrade" in output, output
     assert node.sql(access.build_query(MEMBERSHIPS, 30000), options=LOCAL_DDL) == []
+
+
+def test_files_predict_the_update_paths_that_postgresql_finds(node):
+    directory = node.bin_dir.parents[3] / f"share/postgresql/{node.major}/extension"
+    files = {path.name: path.read_text() if path.suffix == ".control" else "" for path in directory.iterdir()}
+    query = """SELECT name, source, path IS NULL FROM pg_available_extensions, pg_extension_update_paths(name)
+        WHERE target = default_version"""
+    for name, source, is_missing in node.sql(query):
+        assert any(update_paths.find_gaps({(name, source)}, files)) == is_missing, (name, source)
+    node.sql("CREATE EXTENSION pg_trgm VERSION '1.4'", database="postgres")
+    assert ("pg_trgm", "1.4") in update_paths.list_extensions(Connection(DATABASE, node.port, str(node.socket_dir)))

@@ -191,7 +191,7 @@ def test_new_version_restores_its_backup_and_fails_over(playbook, new, version, 
 
 
 def test_documented_way_back_and_a_second_upgrade_with_hard_links(playbook, old, new, version, options, contents):
-    upgrade_data.go_back(playbook, new, old.nodes["coord1"].vars["postgresql_version"], *version.values())
+    upgrade_data.go_back(playbook)
     assert_intact(old, options, contents)
     playbook.run({"cistern_target": "chat"}, name="citus_backup")
     for node in old.wait_until_redundant().values():

@@ -147,10 +147,10 @@ def test_refuses_to_create_an_empty_cluster_next_to_the_one_that_the_node_had(va
     assert validate(describe_installed(), **variables) == ([Message("CITUS_NAME_CHANGED", *values)], None)
 
 
-def upgrade(report, confirmed=("chat",), parts=None):
+def upgrade(report, confirmed=("chat",), parts=None, **variables):
     """Validate the upgrade of a single node."""
     request = {"operation": "citus_upgrade", "target": "chat", "confirmed": [*confirmed]}
-    return validate(report, parts, request=request, hosts={"c": HOSTS["c"]})
+    return validate(report, parts, request=request, hosts={"c": HOSTS["c"]}, **variables)
 
 
 def test_only_a_confirmed_upgrade_accepts_a_newer_major_version():
@@ -191,6 +191,23 @@ def test_upgrade_does_not_finish_without_the_primary_of_a_group():
     journal = {"old_version": "15", "new_version": "17", "old_data_dir": "/old", "uses_links": True}
     standby = {"upgrade": {**journal, "progress": "committed", "is_primary": False}}
     assert upgrade(standby) == ([Message("CITUS_PRIMARY_UNKNOWN")], None)
+
+
+def test_undo_needs_the_previous_version_and_a_confirmation():
+    newer = describe_installed(version="18", user="chat_app")
+    assert upgrade(newer, citus_upgrade_undo=True)[1].major_upgrade == "undo"
+    refusal = Message("CITUS_UPGRADE_UNCONFIRMED", "loses every write", "citus_upgrade_undo=true")
+    assert upgrade(newer, confirmed=(), citus_upgrade_undo=True) == ([refusal], None)
+    for report in ({}, describe_installed(version="15", user="chat_app")):
+        assert upgrade(report, citus_upgrade_undo=True) == ([Message("CITUS_UNDO_UNSAFE", "postgresql_version")], None)
+
+
+@pytest.mark.parametrize(("progress", "stage"), [("stopping", "undo"), ("committed", "undo"), ("active", "follow_up")])
+@pytest.mark.parametrize("has_option", [False, True])
+def test_interrupted_undo_is_finished(progress, stage, has_option):
+    journal = {"old_version": "18", "new_version": "17", "old_data_dir": "/18", "is_primary": True, "uses_links": False}
+    report = {"upgrade": {**journal, "progress": progress}}
+    assert upgrade(report, citus_upgrade_undo=has_option)[1].major_upgrade == stage
 
 
 def test_accepts_an_unrelated_cluster_on_the_same_machine():

@@ -16,7 +16,7 @@ from ...host.programs import JobResult
 from ...host.quoting import quote_shell
 from .. import errors
 from ..server.apply import FAILURES as SERVER_FAILURES
-from . import checks, plan
+from . import checks, plan, undo
 from .node import Upgrade, find_upgrade
 from .observe import observe_upgrade
 from .rehearsal import rehearse, rehearse_standby
@@ -63,6 +63,9 @@ def apply_phase(node: Upgrade) -> UpgradeResult:
 def run_rehearsal(node: Upgrade, check_mode: bool) -> UpgradeResult:
     """Return all problems of a node that serves clients, and otherwise the expected outage."""
     try:
+        if node.journal.is_undo:
+            found = [] if node.is_begun else [*undo.find_problems(node, check_mode)]
+            return UpgradeResult(problems=found, is_primary=node.journal.is_primary)
         state = observe_upgrade(node)
     except FAILURES as error:
         return UpgradeResult(problems=_list_causes(error))
@@ -99,7 +102,8 @@ def _describe_kept_data(node: Upgrade) -> list[Finding]:
     prefix, version = glob.escape(node.journal.old_data_dir), node.journal.old_version
     of_restores = [*fs.glob(f"{prefix}.before-[0-9]*T*Z"), *fs.glob(f"{prefix}.restore")]
     copies = [path for path in of_restores if fs.read_text_or_empty(f"{path}/PG_VERSION").strip() == version]
-    paths = quote_shell(node.kept_data_dir, node.old_config_dir, *copies)
+    undone = [*fs.glob(f"{prefix}.undone-*"), *fs.glob(f"{glob.escape(node.old_config_dir)}.undone-*")]
+    paths = quote_shell(*(undone if node.journal.is_undo else [node.kept_data_dir, node.old_config_dir]), *copies)
     state = "can no longer be used" if node.journal.uses_links else "is kept"
     remedy = (
         f"To delete it, run `rm -r {paths}`. Unless another cluster needs it, remove the package postgresql-{version}"

@@ -14,7 +14,7 @@ from .. import sandbox
 from ..patroni import spec as patroni_spec
 from ..server.identity import list_installed_clusters
 from ..server.observe import add_settings, read_installed_version
-from ..server.spec import format_config_dir, format_unit_name
+from ..server.spec import ServerSpec, format_config_dir, format_unit_name
 from ..spec import SUPERUSER, Connection
 from . import operator_files, watchdog
 from .programs import Instance, Runner
@@ -103,9 +103,24 @@ class Upgrade:
         return BackupJobRunner(self.spec.backup.unit, self.spec.backup.state, "citus") if self.spec.backup else None
 
 
+def find_kept_data(node: ServerSpec) -> str:
+    """Return the data directory that an upgrade from this version has kept, or ""."""
+    paths = (node.data_dir.rstrip("/") + suffix for suffix in ("", f".postgresql-{node.version}"))
+    return next((path for path in paths if fs.read_text_or_empty(f"{path}/PG_VERSION").strip() == node.version), "")
+
+
+def is_last_member(node: ServerSpec) -> bool:
+    """Whether the node's group has no other member, except those that the operator has confirmed as lost."""
+    return not node.patroni or {*node.patroni.members} <= {node.host, *node.confirm}
+
+
 def _describe_old_cluster(spec: UpgradeSpec) -> Journal | None:
     node = spec.node
     for old in list_installed_clusters():
+        if old.cluster == node.cluster and spec.undo and int(old.version) > int(node.version):
+            kept = find_kept_data(node)
+            is_primary = bool(kept) and (is_last_member(node) or not fs.exists(f"{kept}/standby.signal"))
+            return Journal("stopping", old.version, node.version, old.data_dir.rstrip("/"), is_primary, False)
         if old.cluster == node.cluster and int(old.version) < int(node.version):
             is_primary = not fs.exists(f"{old.data_dir}/standby.signal")
             return Journal("stopping", old.version, node.version, old.data_dir.rstrip("/"), is_primary, spec.link)

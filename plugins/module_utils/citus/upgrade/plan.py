@@ -49,6 +49,8 @@ def plan_phase(phase: Phase, journal: Journal, is_begun: bool) -> list[steps.Upg
             "follow_up": [*([steps.DeleteOld] if links else []), steps.CopyStandby],
             "roll_back_standby": [steps.StartOld, steps.End],
         }
+    if journal.is_undo:
+        plans |= {"stop": [steps.StopUpgraded] if journal.progress == "stopping" else [], "analyze": []}
     if not is_begun and not phase.startswith("stop"):
         return []
     return [step(journal.old_version, journal.new_version) for step in plans.get(phase, [])]

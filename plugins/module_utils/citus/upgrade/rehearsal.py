@@ -25,7 +25,7 @@ ISOLATED = {
 _NEXT_OID = "SELECT max(objid)::bigint + 1 FROM pg_depend WHERE deptype = 'e'"
 
 
-def _isolate(instance: Instance, data_dir: str) -> Instance:
+def isolate(instance: Instance, data_dir: str) -> Instance:
     """Return an instance for another data directory, whose server can run next to the real one."""
     # PostgreSQL 14 would share this directory with the real server.
     statistics = {"stats_temp_directory": "pg_stat_tmp"} if "/14/" in instance.bin_dir else {}
@@ -36,7 +36,7 @@ def _isolate(instance: Instance, data_dir: str) -> Instance:
 
 def rehearse(node: Upgrade) -> float:
     """Return the seconds that the upgrade of the copy has taken. Raises Failed or errors.Error."""
-    old, new = _isolate(node.old, f"{node.runner.work}/old"), _isolate(node.new, f"{node.runner.work}/new")
+    old, new = isolate(node.old, f"{node.runner.work}/old"), isolate(node.new, f"{node.runner.work}/new")
     node.create_work_directory()
     try:
         node.write_new_settings()

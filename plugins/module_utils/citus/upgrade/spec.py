@@ -7,7 +7,7 @@ import os
 from dataclasses import dataclass, field
 from typing import Annotated, Literal
 
-from ...host import fs, records
+from ...host import fs, records, versions
 from ...host.findings import Finding
 from ...host.records import OPAQUE
 from ..server.spec import ServerSpec
@@ -37,7 +37,7 @@ Phase = Literal[
 # committed: all nodes are verified, and the new version may have admitted clients.
 # active:    the new version has replaced the old one on this node.
 Progress = Literal["stopping", "closed", "sealed", "committed", "active"]
-Stage = Literal["", "begin", "roll_back", "verify", "activate", "follow_up"]
+Stage = Literal["", "begin", "undo", "roll_back", "verify", "activate", "follow_up"]
 
 
 @dataclass(frozen=True)
@@ -52,6 +52,10 @@ class Journal:
     undo: list[str] = field(default_factory=list)
     # {part of the database: its checksum in the old version}
     checksums: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def is_undo(self) -> bool:
+        return versions.parse(self.old_version) > versions.parse(self.new_version)
 
 
 @dataclass(frozen=True)
@@ -74,6 +78,7 @@ class UpgradeSpec:
     # The directory of the restore's journal.
     restore_state: str
     link: bool = False
+    undo: bool = False
     backup: Annotated[BackupJobs, OPAQUE] | None = None
 
 

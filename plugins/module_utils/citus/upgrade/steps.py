@@ -16,7 +16,7 @@ from ..data_directory import format_timestamp_suffix, read_postmaster_status
 from ..restore import journal as restore_journal
 from ..restore.points import NamedPointRequest, StanzaRequest
 from ..spec import SUPERUSER, map_endpoints_to_hosts
-from . import checks, metadata, services, statistics
+from . import checks, metadata, services, statistics, undo
 from .node import Upgrade
 from .observe import inspect_databases
 from .programs import run_pg_upgrade
@@ -64,6 +64,20 @@ class StopOld(UpgradeStep):
             raise Failed(Finding("CITUS_UPGRADE_FAILOVER", "the group had a failover while it was being stopped"))
 
 
+class StopUpgraded(ServingStep):
+    code = "CITUS_UPGRADE_STOP"
+    hazard = Hazard(Effect.DESTROYS_DATA, "The operator has confirmed the loss of later writes, and the data is kept.")
+
+    def describe(self) -> str:
+        return f"stop PostgreSQL {self.old}, whose writes are missing from the data of {self.new}"
+
+    def apply(self, target: Upgrade) -> None:
+        target.create_work_directory()
+        target.save()
+        services.stop_old(target)
+        target.old.stop()
+
+
 class StartClosed(UpgradeStep):
     code = "CITUS_UPGRADE_CLOSE"
 
@@ -102,7 +116,7 @@ class Prepare(UpgradeStep):
             raise Refused(*problems)
         with target.old.connect() as session:
             checksums = metadata.compute_checksums(session)
-            metadata.park(session, lambda undo: target.save(undo=undo, checksums=checksums))
+            metadata.park(session, lambda statements: target.save(undo=statements, checksums=checksums))
         target.old.stop()
 
 
@@ -189,10 +203,13 @@ class Commit(ServingStep):
 
     def apply(self, target: Upgrade) -> None:
         target.save(progress="committed")
-        services.retire_old(target)
+        if fs.exists(target.old_config_dir):
+            services.retire_old(target)
         # The directories that the last restore has recorded are of no use to the new version.
         restore_journal.discard_progress(target.spec.restore_state, restore_journal.Journal())
-        if target.keeps_path and not fs.exists(target.kept_data_dir):
+        if target.journal.is_undo:
+            undo.swap_versions(target)
+        elif target.keeps_path and not fs.exists(target.kept_data_dir):
             fs.rename(target.old.data_dir, target.kept_data_dir)
         if fs.exists(target.new.data_dir):
             with target.watch(is_serving=True):
@@ -205,6 +222,8 @@ class Commit(ServingStep):
             services.start_new(target)
         else:
             services.configure_new(target)
+        if target.journal.is_undo:
+            undo.set_aside(target.old_config_dir)
         target.save(progress="active")
 
 

@@ -1,5 +1,5 @@
 ---
-# A rolling upgrade. After a failure, the affected node still runs its old server, and a rerun resumes there.
+# A rolling upgrade. After a failure, the nodes return to the old packages. After an interruption, a rerun resumes.
 
 - name: Check that the repositories provide the requested versions
   cistern.core.apt_candidates:
@@ -21,6 +21,25 @@
     quiet: true
   tags: [citus, citus_upgrade]
 
+# A stopped standby has the same extensions as its primary.
+- name: Check that the new packages can update the extensions
+  cistern.core.citus_update_paths:
+    connection: "{{ {'database': citus_database, 'port': citus_port | int} }}"
+    major: "{{ postgresql_version | string }}"
+    query: "{{ lookup('cistern.core.spec', 'citus.replacement_query') }}"
+  when:
+    - __citus_node.is_present and __citus_packages.upgrades != {}
+    - __citus_node.is_primary or __citus_packages.extensions != []
+  tags: [citus, citus_upgrade]
+
+- name: Keep the plan, which later inspections would change
+  ansible.builtin.set_fact:
+    __citus_copies: "{{ __citus_packages.copies }}"
+    __citus_has_copies: "{{ __citus_packages.upgrades != {} or __citus_packages.is_extension_outdated }}"
+    __citus_failure: ""
+    __citus_may_have_updated: false
+  tags: [citus, citus_upgrade]
+
 - name: Upgrade one node at a time, the coordinator last
   ansible.builtin.include_tasks:
     file: upgrade_node.yml
@@ -36,50 +55,35 @@
     file: ../inspect_node.yml
     apply:
       tags: [citus, citus_upgrade]
-  when: __citus_check.ha
+  when: __citus_check.ha and __citus_failures == []
   tags: [citus, citus_upgrade]
 
-# The restarts can leave prepared transactions. Citus resolves none while its extension is outdated, and their locks would block the update.
-- name: Resolve the prepared transactions
-  community.postgresql.postgresql_query:
-    query:
-      - SET citus.enable_version_checks = off
-      - SELECT pg_catalog.recover_prepared_transactions() FROM pg_catalog.pg_available_extensions WHERE name = 'citus' AND installed_version <> default_version
-    login_db: "{{ citus_database }}"
-    login_unix_socket: "{{ __citus_node.socket_dir }}"
-    login_port: "{{ citus_port }}"
-    autocommit: true
-  become: true
-  become_user: postgres
-  # Without pipelining, becoming an unprivileged user requires the acl package.
-  vars: {ansible_pipelining: true}
-  environment: "{{ __citus_local_session }}"
-  changed_when: false
-  when: __citus_node.is_primary and not ansible_check_mode
+# A failure on one primary must be known before another one commits.
+- name: Try the update of the extensions
+  ansible.builtin.include_tasks: {file: upgrade_extensions.yml, apply: {tags: [citus, citus_upgrade]}}
+  vars: {__citus_ending: ROLLBACK}
+  when: not ansible_check_mode
   tags: [citus, citus_upgrade]
 
-# In one transaction, so that no client can call a new function before its privileges are corrected.
-- name: Update the extensions and correct the privileges
-  community.postgresql.postgresql_query:
-    query:
-      - SELECT count(*) FROM pg_catalog.pg_available_extensions WHERE name = '{{ __citus_extension }}' AND installed_version <> default_version
-      - ALTER EXTENSION {{ __citus_extension }} UPDATE
-      - "{{ lookup('cistern.core.spec', 'citus.access_repair') }}"
-    login_db: "{{ citus_database }}"
-    login_unix_socket: "{{ __citus_node.socket_dir }}"
-    login_port: "{{ citus_port }}"
-  become: true
-  become_user: postgres
-  # Without pipelining, becoming an unprivileged user requires the acl package.
-  vars: {ansible_pipelining: true}
-  environment: "{{ __citus_local_session }}"
-  register: __citus_updated
-  changed_when: __citus_updated is not failed and __citus_updated.query_all_results[0][0]['count'] > 0
-  # citus_columnar is versioned separately from citus.
-  loop: "{{ __citus_packages.extensions }}"
-  loop_control:
-    loop_var: __citus_extension
-  when: __citus_node.is_primary and not ansible_check_mode
+- name: Record whether the trial has succeeded
+  ansible.builtin.set_fact:
+    __citus_may_have_updated: "{{ __citus_failures == [] and not ansible_check_mode }}"
+  tags: [citus, citus_upgrade]
+
+- name: Update the extensions
+  ansible.builtin.include_tasks: {file: upgrade_extensions.yml, apply: {tags: [citus, citus_upgrade]}}
+  vars: {__citus_ending: COMMIT}
+  when: __citus_may_have_updated | bool
+  tags: [citus, citus_upgrade]
+
+- name: Return to the old packages after a failure
+  ansible.builtin.include_tasks: {file: upgrade_return.yml, apply: {tags: [citus, citus_upgrade]}}
+  when: __citus_failures != []
+  tags: [citus, citus_upgrade]
+
+- name: Delete the copies of the old packages
+  ansible.builtin.file: {path: "{{ __citus_copies | dirname }}", state: absent}
+  when: __citus_has_copies | bool and not ansible_check_mode
   tags: [citus, citus_upgrade]
 
 - name: Compare the versions of the nodes

@@ -8,11 +8,21 @@
 - name: Upgrade one node
   when:
     - inventory_hostname == __citus_batch
-    - not __citus_node.has_failed_peer
+    - __citus_failures == []
+  # Otherwise the rescue section could end the run with exit code 0.
+  any_errors_fatal: false
   block:
     - name: Add the repositories and their keys
       cistern.core.managed_files:
         files: "{{ __citus_packages.files }}"
+
+    - name: Keep a copy of the installed packages
+      ansible.builtin.script:
+        cmd: >-
+          copy-packages.sh {{ ([__citus_copies, 'postgresql-' ~ postgresql_version ~ '*'] + __citus_packages.replaced
+          + __citus_packages.upgrades | list) | map('quote') | join(' ') }}
+        creates: "{{ __citus_copies }}"
+      when: __citus_packages.upgrades != {} and not ansible_check_mode
 
     # APT 3 does not remove a held package to resolve a conflict, even with --allow-change-held-packages.
     - name: Remove the apt hold on the previous Citus series
@@ -27,23 +37,7 @@
         state: present
         update_cache: true
         allow_change_held_packages: true
-      register: __citus_installed
-      # With any_errors_fatal, a rescue section here would end the run with exit code 0.
-      ignore_errors: true
       when: __citus_packages.upgrades != {} and not ansible_check_mode
-
-    - name: Restore the apt hold on the previous Citus series
-      cistern.core.apt:
-        name: "{{ __citus_packages.replaced }}"
-        selection: "{{ __citus_packages.selection }}"
-      when:
-        - __citus_installed is failed
-        - __citus_packages.replaced != []
-
-    - name: Stop if the packages could not be installed
-      ansible.builtin.fail:
-        msg: "{{ __citus_installed.msg }}"
-      when: __citus_installed is failed
 
     - name: Load the upgraded unit files
       ansible.builtin.systemd_service:
@@ -68,3 +62,7 @@
         name: "{{ __citus_packages.wrongly_held }}"
         selection: "{{ __citus_packages.selection }}"
       when: __citus_packages.wrongly_held != []
+  rescue:
+    - name: Record the failure
+      ansible.builtin.set_fact:
+        __citus_failure: "{{ inventory_hostname }}: {{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"

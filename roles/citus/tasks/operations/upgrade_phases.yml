@@ -11,6 +11,11 @@
   register: __citus_upgraded
   when: __citus_stage == 'begin'
 
+- name: Stop the version that is being undone
+  cistern.core.citus_major_upgrade: {phase: stop, upgrade: "{{ __citus_major_upgrade }}"}
+  register: __citus_upgraded
+  when: __citus_stage == 'undo'
+
 - name: Complete the distributed transactions, and create a restore point
   cistern.core.citus_major_upgrade: {phase: settle, upgrade: "{{ __citus_major_upgrade }}"}
   register: __citus_upgraded
@@ -23,7 +28,7 @@
 
 - name: Roll back a failed or interrupted upgrade
   ansible.builtin.include_tasks: {file: upgrade_rollback.yml, apply: {tags: [citus, citus_upgrade]}}
-  when: __citus_upgrade_problems != [] or __citus_stage == 'roll_back'
+  when: (__citus_upgrade_problems != [] and __citus_stage != 'undo') or __citus_stage == 'roll_back'
 
 - name: Start the new version without clients, and restore the Citus metadata
   cistern.core.citus_major_upgrade: {phase: start, upgrade: "{{ __citus_major_upgrade }}"}
