@@ -128,7 +128,7 @@ citus_ca_key: ''
 citus_ca_passphrase: ''
 # Additional DNS names or IP addresses for the node's certificate, for clients that verify the host name.
 citus_certificate_names: []
-# Validity of a node's certificate in days.
-citus_certificate_days: 397
+# The longest validity in days of the certificates of the nodes and etcd.
+citus_certificate_days: 36500
 # Unlogged tables that a planned switchover, restart, reboot or upgrade may empty without a confirmation.
 citus_disposable_tables: []

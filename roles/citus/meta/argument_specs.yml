@@ -462,10 +462,11 @@ argument_specs:
         default: []
       citus_certificate_days:
         description:
-          - Validity of a node's certificate in days. A run renews it within 30 days of its expiry.
-          - B(On change:) live. It applies from the next renewal.
+          - The longest validity in days of the certificates of the nodes and etcd. None outlasts its CA, so by default they end with it.
+          - A run renews a certificate once a third of its lifetime or 30 days are left. Apple's clients reject server certificates of over 825 days.
+          - B(On change:) live. It applies to the next certificate that is issued. To issue them now, use C(citus_rotate_certificates).
         type: int
-        default: 397
+        default: 36500
   backup:
     short_description: Take a backup now
     description:
