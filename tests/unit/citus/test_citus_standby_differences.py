@@ -1,14 +1,17 @@
 """A standby lacks its primary's unlogged tables, and must have room for its WAL."""
 
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import spec as server_spec
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import add_settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import check_unlogged_tables
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.steps import Restart
+from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade.checks import find_database_problems
+from ansible_collections.cistern.core.plugins.module_utils.citus.upgrade.observe import DatabaseFacts
 from deep_merge import deep_merge
-from messages import extract_codes
+from messages import Message, extract_codes
 from test_citus_patroni import UNMANAGED, make_state, set_max_connections
 
 
@@ -33,6 +36,13 @@ def test_inspection_refuses_a_run_that_would_empty_unlogged_tables(restart, want
 def test_restart_finds_tables_that_were_filled_after_the_inspection():
     risks = Restart("17/citus", []).find_risks(*make_state(have={"unlogged": ["sessions"]}))
     assert [risk.target for risk in risks] == ["chat:unlogged"]
+
+
+@pytest.mark.parametrize("confirm", [["chat"], ["chat", "chat:unlogged"]])
+def test_major_upgrade_needs_both_confirmations(confirm):
+    spec = SimpleNamespace(node=make_state({"confirm": confirm})[0], citus_series="13.6")
+    found = [*find_database_problems(spec, DatabaseFacts(citus_version="13.6-1", unlogged=["sessions"]))]
+    assert found == [Message("CITUS_UNLOGGED_TABLES_EMPTIED", "chat,chat:unlogged")] * (len(confirm) == 1)
 
 
 def test_smallest_volume_of_a_group_limits_the_wal_also_in_a_run_without_that_member(tmp_path, monkeypatch):

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from ...host.findings import Finding, Severity
-from ...host.formatting import format_pg_size
+from ...host.formatting import format_pg_size, join_names
 from ...host.quoting import format_extra_variable, quote_identifier
+from .. import unlogged
 from .observe import DatabaseFacts, UpgradeState
 from .spec import UpgradeSpec
 
@@ -15,7 +17,6 @@ SPARE_BYTES = 1 << 30
 VERIFIED_WITHIN_HOURS = 24
 # The estimate's assumptions: the speed of the disk and the network, and the time to stop and start the services.
 COPY_BYTES_PER_SECOND, SERVICE_SECONDS, PATRONI_SECONDS = 100 << 20, 25, 25
-MAX_NAMES = 10
 # With these problems, the rehearsal would fail, fill the disk, run the application's code or leave its copy.
 PREVENT_REHEARSAL = (
     *("CITUS_DISK_SPACE_INSUFFICIENT", "CITUS_UNTRUSTED_CODE", "CITUS_UPGRADE_NAME_RESERVED"),
@@ -23,17 +24,12 @@ PREVENT_REHEARSAL = (
 )
 
 
-def _join(names: list[str]) -> str:
-    more = len(names) - MAX_NAMES
-    return ", ".join(names[:MAX_NAMES]) + (f" and {more} more" if more > 0 else "")
-
-
 def find_problems(spec: UpgradeSpec, state: UpgradeState, now: float) -> Iterator[Finding]:
     """Yield all obstacles on a node that serves clients. `now` is the Unix time."""
     node = spec.node
     yield from (each for each in state.health if each.is_critical or each.code == "CITUS_METADATA_NOT_SYNCED")
     if state.unknown_nodes:
-        problem = f"the inventory omits {_join(state.unknown_nodes)}, which would keep the old version"
+        problem = f"the inventory omits {join_names(state.unknown_nodes)}, which would keep the old version"
         yield Finding("CITUS_NODE_NOT_IN_INVENTORY", problem, "Add these nodes to the inventory, or remove them first")
     if not state.is_target_free:
         problem = f"{node.data_dir} is a mount point or a link, or is in the old data directory or contains it"
@@ -43,7 +39,7 @@ def find_problems(spec: UpgradeSpec, state: UpgradeState, now: float) -> Iterato
         problem = f"the upgrade must create {state.leftover}, which exists, perhaps from an earlier upgrade"
         yield Finding("CITUS_UPGRADE_DATA_DIR_UNUSABLE", problem, "Move that directory away")
     if state.outdated_files:
-        problem = f"the old version's configuration directory is named in {_join(state.outdated_files)}"
+        problem = f"the old version's configuration directory is named in {join_names(state.outdated_files)}"
         remedy = "Use a relative path for an include, and move other files out of that directory"
         yield Finding("CITUS_UPGRADE_OLD_PATH", problem, remedy)
     for source, target in state.outdated_drop_ins.items():
@@ -70,20 +66,21 @@ def find_database_problems(spec: UpgradeSpec, facts: DatabaseFacts) -> Iterator[
         )
         yield Finding("CITUS_UPGRADE_CITUS_DIFFERS", problem, remedy)
     if others := [name for name, each in facts.extensions.items() if "citus" in each and name != database]:
-        problem = f"Citus is also installed in {_join(others)}, whose metadata the upgrade would lose"
+        problem = f"Citus is also installed in {join_names(others)}, whose metadata the upgrade would lose"
         yield Finding("CITUS_UPGRADE_OTHER_DATABASE", problem, "Dump and drop these databases")
     if facts.transactions:
-        problem = f"pg_upgrade cannot keep the prepared transactions {_join(facts.transactions)}"
+        problem = f"pg_upgrade cannot keep the prepared transactions {join_names(facts.transactions)}"
         yield Finding("CITUS_UPGRADE_PREPARED_TRANSACTIONS", problem, "Run COMMIT PREPARED or ROLLBACK PREPARED")
     if facts.is_moving_shards:
         remedy = "Wait for it, or cancel it with cistern.core.citus_rebalance -e citus_rebalance_stop=true"
         yield Finding("CITUS_SHARD_MOVE_RUNNING", "a rebalance is running", remedy)
     if facts.slots:
-        problem = f"logical replication would lose its position: {_join(facts.slots)}"
+        problem = f"logical replication would lose its position: {join_names(facts.slots)}"
         remedy = "Let the consumers catch up. Drop the slots and subscriptions, and create them again after the upgrade"
         yield Finding("CITUS_UPGRADE_LOGICAL_REPLICATION", problem, remedy)
+    yield from _find_unlogged_tables(spec, facts)
     if facts.tablespaces:
-        problem = f"the upgrade does not support the tablespaces {_join(facts.tablespaces)}"
+        problem = f"the upgrade does not support the tablespaces {join_names(facts.tablespaces)}"
         yield Finding("CITUS_UPGRADE_TABLESPACES", problem, "Move their objects to pg_default, and drop them")
     for name, statements in facts.catalog_moves.items():
         problem = f"pg_upgrade would lose the objects that were created in pg_catalog of {quote_identifier(name)}"
@@ -92,7 +89,7 @@ def find_database_problems(spec: UpgradeSpec, facts: DatabaseFacts) -> Iterator[
         remedy = f"Run in that database on this node, as postgres: {script};"
         yield Finding("CITUS_UPGRADE_CATALOG_OBJECTS", problem, remedy)
     if facts.reserved_names:
-        problem = f"Citus needs these names for the upgrade: {_join(facts.reserved_names)}"
+        problem = f"Citus needs these names for the upgrade: {join_names(facts.reserved_names)}"
         yield Finding("CITUS_UPGRADE_NAME_RESERVED", problem, "Rename or drop these objects")
     if not facts.has_public_schema:
         problem = "Citus keeps its metadata in the schema public during the upgrade, and it does not exist"
@@ -105,10 +102,18 @@ def find_database_problems(spec: UpgradeSpec, facts: DatabaseFacts) -> Iterator[
         )
 
 
+def _find_unlogged_tables(spec: UpgradeSpec, facts: DatabaseFacts) -> Iterator[Finding]:
+    database, confirmed = spec.node.database, spec.node.confirm
+    needed = unlogged.select_needed(facts.unlogged, database.disposable_tables)
+    for risk in unlogged.find_risks(needed, spec.node.host, database.name):
+        if risk.target not in confirmed:
+            yield replace(risk, target=",".join(dict.fromkeys([*confirmed, database.name, str(risk.target)]))).finding
+
+
 def _find_missing_extensions(spec: UpgradeSpec, state: UpgradeState) -> Iterator[Finding]:
     used = {name for names in state.database.extensions.values() for name in names}
     if state.available is not None and (missing := sorted(used - {*state.available})):
-        problem = f"PostgreSQL {spec.node.version} lacks the extensions {_join(missing)}"
+        problem = f"PostgreSQL {spec.node.version} lacks the extensions {join_names(missing)}"
         remedy = "List each in citus_extensions with a `package` that contains {postgresql}, or drop it"
         yield Finding("CITUS_EXTENSION_UNAVAILABLE", problem, remedy)
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from ...host import fs, records
 from ...host.errors import Refused
 from ...host.findings import Finding
-from .. import client, cluster, errors
+from .. import client, cluster, errors, unlogged
 from ..catalog_objects import find_catalog_objects
 from ..data_directory import inspect_data_directory, is_mount_point
 from ..patroni import api
@@ -40,6 +40,7 @@ class DatabaseFacts:
     tablespaces: list[str] = field(default_factory=list)
     reserved_names: list[str] = field(default_factory=list)
     untrusted_code: list[str] = field(default_factory=list)
+    unlogged: list[str] = field(default_factory=list)
     is_moving_shards: bool = False
     has_public_schema: bool = True
     citus_version: str = ""
@@ -142,6 +143,7 @@ def inspect_databases(node: Upgrade, is_serving: bool) -> DatabaseFacts:
             tablespaces=session.fetch_column(str, _TABLESPACES),
             reserved_names=session.fetch_column(str, _RESERVED_NAMES),
             untrusted_code=cluster.find_code_in_definitions(session),
+            unlogged=unlogged.list_used_tables(session) if node.spec.node.patroni else [],
             is_moving_shards=bool(cluster.find_rebalance_job(session)),
             has_public_schema=session.fetch_value(bool, "SELECT to_regnamespace('public') IS NOT NULL"),
             citus_version=client.read_citus_version(session) or "",
