@@ -108,7 +108,10 @@ def _prepare_lists(directory: str) -> list[str]:
     # apt downloads as the user _apt.
     fs.set_attributes(directory, mode=0o755)
     fs.set_attributes(f"{directory}/lists/partial", fs.get_owner("_apt", "root"))
-    return ["-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"]
+    # Ubuntu's hooks would record that the host's own lists are current. Only a file can clear a list (apt.conf(5)).
+    conf = f"{directory}/apt.conf"
+    fs.write_text(conf, "#clear APT::Update;\n")
+    return ["-c", conf, "-o", f"Dir::State::lists={directory}/lists", "-o", f"Dir::Cache={directory}/cache"]
 
 
 def download_host_lists(directory: str, names: Sequence[str]) -> list[str]:

@@ -189,6 +189,17 @@ def test_finds_a_package_of_the_distribution_on_a_host_without_package_lists(hos
         repositories.find_candidates(repositories.Query([], [package("cistern-test-15-citus-14.0")], PATH))
 
 
+@pytest.mark.parametrize("has_source", [False, True])
+def test_query_runs_none_of_the_hosts_update_hooks(archive, host_without_lists, monkeypatch, has_source):
+    root = host_without_lists.parent
+    monkeypatch.setattr(repositories.apt_sources, "DIRECTORY", str(root))
+    with (root / "apt.conf").open("a") as file:
+        for hook in ("Pre-Invoke", "Post-Invoke", "Post-Invoke-Success"):
+            file.write(f'APT::Update::{hook} {{ "touch {root}/stamp"; }};\n')
+    assert repositories.find_candidates(repositories.Query([archive.source()] * has_source, [package()], PATH)).install
+    assert not (root / "stamp").exists()
+
+
 def test_version_of_the_distribution_is_compared_without_its_epoch(host_without_lists):
     def find(version):
         return repositories.find_candidates(repositories.Query([], [package("cistern-test-server", version)], PATH))
