@@ -43,13 +43,6 @@
         tasks_from: rotate
         rolespec_validate: false
 
-- name: Update the Redis proxies
-  ansible.builtin.import_playbook: plays/update_proxies.yml
-  vars:
-    __redis_proxy_is_required: true
-    __cistern_hosts: "{{ hostvars.localhost.__cistern_target_hosts | default({}) }}"
-  tags: [redis_rotate]
-
 - name: Write the new credentials to the applications' .env files
   ansible.builtin.import_playbook: app_env.yml
   vars:
@@ -70,6 +63,14 @@
         name: cistern.core.redis
         tasks_from: rotated
         rolespec_validate: false
+
+# A reload closes the clients' connections, so the old ones could no longer be recognized afterwards.
+- name: Update the Redis proxies
+  ansible.builtin.import_playbook: plays/update_proxies.yml
+  vars:
+    __redis_proxy_is_required: true
+    __cistern_hosts: "{{ hostvars.localhost.__cistern_target_hosts | default({}) }}"
+  tags: [redis_rotate]
 
 - name: Revoke the old Redis passwords
   ansible.builtin.import_playbook: redis.yml

@@ -18,6 +18,7 @@ author: Cistern (@cistern)
 version_added: 1.0.0
 extends_documentation_fragment:
   - cistern.core.postgres_connection
+  - cistern.core.confirm
 options:
   roles: {description: "Both roles, the database owner first.", type: list, elements: str, required: true}
   role: {description: The role that receives the password. Ignored by V(observe)., type: str, default: ''}
@@ -25,15 +26,23 @@ options:
   phase:
     description:
       - V(replace) sets the role's password and removes that of the other role. V(add) keeps both passwords valid.
-      - V(wait) gives clients time to switch to the new password. It waits for the full O(grace_seconds), because
-        short-lived connections can go unnoticed.
-        With O(restarted), it ends once the other role has had no sessions for 10 seconds.
+      - V(wait) fails if the other role has a session within 10 seconds. With O(restarted), it first waits for
+        the sessions to end.
       - V(observe) reports which role is in use.
     type: str
     choices: [observe, replace, add, wait]
     default: replace
   nodes: {description: Node certificate names that V(wait) ignores., type: list, elements: str, default: []}
-  grace_seconds: {description: Grace period for V(wait) in seconds., type: int, default: 0}
+  grace_seconds: {description: "Seconds after which V(wait) ends, even if sessions remain.", type: int}
+  target: {description: The name that confirms the revocation of a password in use., type: str, default: ''}
+  users:
+    description: Further roles whose passwords V(observe) compares.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      name: {description: Name of the role., type: str, required: true}
+      password: {description: Its password in the inventory., type: str, required: true}
   restarted: {description: Whether all applications were restarted. For V(wait)., type: bool, default: false}
   limits_in: {description: The database in which V(observe) compares the logins with the owner., type: str, default: ''}
 """
@@ -52,9 +61,10 @@ role: {description: The role in use. Empty if none exists yet., type: str, retur
 is_primary: {description: Whether the server is not a standby., type: bool, returned: with phase observe}
 has_data_login: {description: Whether the data login exists., type: bool, returned: with phase observe}
 limits: {description: "What each login lacks, if that is known.", type: dict, returned: with phase observe}
+accepted: {description: The roles that have the given password., type: list, returned: with phase observe}
 old_connections:
   description: Sessions that are still connected as the other role.
-  type: list
+  type: str
   returned: with phase wait
 """
 

@@ -6,9 +6,11 @@ confirmation. A password counts without a connected client, because many clients
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Mapping
+import math
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 
+from . import wait
 from .endpoint import Endpoint, has_address_overlap
 from .errors import Refused
 from .findings import Finding
@@ -17,8 +19,9 @@ from .safety import Risk, list_unconfirmed
 
 CODES = ("ACCESS_PASSWORD_REVOKED", "ACCESS_IN_USE")
 MAX_LISTED = 5
-# After the applications' restart, a rotation waits until no old connection has closed for this long. It exceeds a
-# graceful shutdown, and the idle timeout of PgBouncer's server connections.
+# Several intervals of the proxies' health checks.
+PROXY_CHECK_SECONDS = 2
+# Longer than a graceful shutdown, and than the idle timeout of PgBouncer's server connections.
 CLOSING_SECONDS = 45
 
 
@@ -78,6 +81,14 @@ def _assess(revocations: Mapping[str, Iterable[Revocation]], target: str) -> Ite
         clients = format_names(client for _host, each in same for client in each.clients)
         loss = f"On {format_names(host for host, _each in same)}, this run would {escape_unprintable(change)}."
         yield Risk("ACCESS_IN_USE", f"{loss} Connected clients: {clients}." if clients else loss, alternative, target)
+
+
+def wait_while_closing(list_clients: Callable[[], Collection[str]]) -> None:
+    """After the applications' restart, wait until no old connection is left, or their number stops falling."""
+    fewest = math.inf
+    for _elapsed in wait.poll_while_progressing(lambda: fewest, CLOSING_SECONDS, 0.5):
+        if not (fewest := min(fewest, len(list_clients()))):
+            return
 
 
 def refuse_early_revocation(clients: Collection[str], target: str, confirmed: Iterable[str]) -> None:

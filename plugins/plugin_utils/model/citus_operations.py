@@ -65,11 +65,10 @@ class RotationPlan:
     next_role: str
     # The common names in the Citus nodes' certificates.
     common_names: list[str]
-    # The grace period, during which the old password stays valid, and whether the operator has set it.
-    seconds: int
+    # Whether the operator has set citus_rotate_grace_seconds.
     is_timed: bool
-    # Whether the grace period ends as soon as no client uses the old password.
-    ends_early: bool
+    has_restarted_applications: bool
+    confirm: list[str]
     # The application hosts that did not receive their .env file in this run.
     stale_applications: list[str]
 
@@ -374,15 +373,13 @@ class RotationModel(ClusterModel):
         return None
 
     def plan_rotation(self) -> RotationPlan:
-        variable = "citus_rotate_grace_seconds"
-        seconds, delivery = self.variables.get(variable), check_env_files_are_deployed(self.inventory)
-        is_timed = seconds not in (None, "")
+        delivery = check_env_files_are_deployed(self.inventory)
         return RotationPlan(
             next_role=self.list_rotation_states()[0].next,
             common_names=self.common_names,
-            seconds=int(seconds or 0) if is_timed else spec.OPTIONS[variable]["default"],
-            is_timed=is_timed,
-            ends_early=not is_timed and delivery.restarted,
+            is_timed=self.variables.get("citus_rotate_grace_seconds") not in (None, ""),
+            has_restarted_applications=delivery.restarted,
+            confirm=self.confirmations,
             stale_applications=delivery.missing,
         )
 

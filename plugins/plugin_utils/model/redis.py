@@ -125,7 +125,7 @@ class RemovalTasks:
 class RotationProgress:
     has_changes: bool
     affects_clients: bool
-    grace_seconds: int
+    rotates_sentinels: bool
     # Whether the operator has set redis_rotate_grace_seconds.
     is_timed: bool
     unreached_applications: list[str]
@@ -419,14 +419,13 @@ def describe_password_rotation_progress(variables: HostVariables) -> RotationPro
     has_sentinels = any(result.has_old_password for result in sentinels)
     has_admin = any(result.has_old_admin_password for result in sentinels)
     applications = check_env_files_are_deployed(host.inventory, filter(host.check.covers, host.check.members))
-    is_timed = str(variables.get("redis_rotate_grace_seconds", "")) != ""
     return RotationProgress(
         has_changes=bool(users) or has_sentinels or has_admin or any(result.changed for result in instances),
         affects_clients=has_sentinels or any(not user.startswith(acl.PREFIX) for user in users),
-        grace_seconds=host.spec.rotate_grace_seconds,
-        is_timed=is_timed,
+        rotates_sentinels=has_sentinels,
+        is_timed=variables.get("redis_rotate_grace_seconds") not in (None, ""),
         unreached_applications=applications.missing,
-        has_restarted_applications=applications.restarted and not is_timed,
+        has_restarted_applications=applications.restarted,
     )
 
 

@@ -165,7 +165,6 @@ class Host:
     # The name of a deployment, or "".
     rotate_certificates = _operation_variable("redis_rotate_certificates", str)
     remove_data = _operation_variable("redis_remove_data", bool)
-    rotate_grace_seconds = _operation_variable("redis_rotate_grace_seconds", int)
     _address = _variable("redis_address", str)
     _bind = _variable("redis_bind", _parse_strings)
 

@@ -203,15 +203,14 @@ argument_specs:
       citus_password:
         description:
           - Password of O(citus_user), from which that of V(cistern-data) is derived. It needs at least 16 characters of any kind. Keep it in Ansible Vault.
-          - B(On change:) live. A routine run keeps open sessions, but rejects the old password at once. C(cistern.core.citus_rotate) accepts both until
-            the applications have the new one.
+          - B(On change:) needs C(cistern.core.citus_rotate), or a confirmation.
         type: str
         required: true
       citus_client_networks:
         description:
           - Networks, in CIDR notation, from which the application may connect with TLS and its password. If empty, it cannot connect over the
             network.
-          - B(On change:) live. Open sessions from a deleted network continue.
+          - B(On change:) live. Deleting a network needs a confirmation while clients are connected from it.
         type: list
         elements: str
         default: []
@@ -279,7 +278,7 @@ argument_specs:
           - Additional database users with access to all existing and future tables of O(citus_user). See C(docs/citus/users.md).
           - Removing an entry revokes the user's login and closes its sessions, which needs a confirmation while the user is connected. The role
             remains, and every run reports it as C(CITUS_USER_UNDECLARED). Only C(state=absent) drops it.
-          - B(On change:) live. A new password replaces the old one at once. Open sessions continue.
+          - B(On change:) live. A new password replaces the old one at once, and therefore needs a confirmation.
         type: list
         elements: dict
         default: []
@@ -668,11 +667,10 @@ argument_specs:
     options:
       citus_rotate_grace_seconds:
         description:
-          - Grace period in seconds during which the old password is still accepted after the applications receive the new one. If not set explicitly,
-            it ends early once C(app_env_restart) has restarted all applications and no client uses the old password.
+          - Grace period in seconds during which the old password is still accepted after the applications receive the new one. It is then
+            revoked, even if clients still use it. If it is not set, the rotation stops while a session has the old login.
           - B(Operation argument:) applies to one run.
         type: int
-        default: 300
   certificates:
     short_description: Renew the nodes' keys and certificates
     description:

@@ -759,7 +759,6 @@ argument_specs:
             revoked, even if clients still use them. If it is not set, the rotation stops while a connection depends on an old password.
           - B(Operation argument:) applies to one run.
         type: int
-        default: 300
   rebalance:
     short_description: Rebalance a Redis Cluster
     description:

@@ -1,11 +1,12 @@
 """A routine run takes no password, user or port from a working client without a confirmation."""
 
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.host import access
 from local_deployment import Deployment
 from local_host import ModuleFailed
 from local_redis import PASSWORD
 from local_sentinel import SentinelDeployment
-from messages import Message
+from messages import Message, raises
 
 OLD, NEW = "the-old-password-of-app", "the-new-password-of-app"
 APP = {"name": "app", "password": OLD}
@@ -111,3 +112,39 @@ def test_sentinels_keep_their_password_and_their_plaintext_port(network):
     client = sentinel.client(username=None, password=sentinel.passwords[1], single_connection_client=True)
     assert client.sentinel_get_master_addr_by_name("cache")
     assert list_errors(cache, redis_sentinel_port=sentinel.port + 1) == [Message("ACCESS_IN_USE", sentinel.port)]
+
+
+def rotate(instance, phase, **options):
+    arguments = instance.arguments()
+    shared = {name: arguments[name] for name in ("addresses", "port", "password", "default_user", "users")}
+    shared |= {"conf": arguments["conf"]["path"], "deployment": "cache"}
+    return instance.host.run("redis_password", {**shared, "phase": phase, **options})
+
+
+@pytest.mark.parametrize("restarted", [False, True])
+def test_rotation_keeps_the_old_password_until_its_clients_have_left(cache, monkeypatch, restarted):
+    monkeypatch.setattr(access, "CLOSING_SECONDS", 1)
+    instance = cache.instances[0]
+    client = connect(instance)
+    cache.variables["redis_users"] = [APP | {"password": NEW}]
+    rotate(instance, "accept")
+    if not restarted:  # It has not read the new password, so its new connection is no better.
+        client.connection.disconnect()
+        client.get("key")
+    for _run in range(2):
+        rotate(instance, "accept")
+        with raises(ModuleFailed, "ACCESS_OLD_PASSWORD_IN_USE", "app from", "app_env_restart", "cistern_confirm=cache"):
+            rotate(instance, "wait", restarted=restarted)
+    for consent in ({"grace_seconds": 0}, {"confirm": ["cache"]}):
+        assert "app from" in rotate(instance, "wait", **consent)["old_connections"]
+    client.connection.disconnect()
+    client = connect(instance, password=NEW)
+    assert "app from" in rotate(instance, "wait", restarted=restarted)["old_connections"]
+
+
+def test_new_sentinel_password_affects_every_client(cache):
+    client = connect(cache.instances[0])
+    assert rotate(cache.instances[0], "wait")["old_connections"] == ""
+    with raises(ModuleFailed, "ACCESS_OLD_PASSWORD_IN_USE"):
+        rotate(cache.instances[0], "wait", rotates_sentinels=True, sentinel_password=NEW)
+    assert client.get("key") is None

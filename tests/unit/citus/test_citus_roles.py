@@ -1,5 +1,8 @@
 """Determining the active application role, and rotating the password between the two roles."""
 
+import contextlib
+import dataclasses
+
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import client, scram
 from ansible_collections.cistern.core.plugins.module_utils.citus.access import DATA_ROLES
@@ -21,6 +24,7 @@ from ansible_collections.cistern.core.plugins.module_utils.citus.password.steps 
     RemovePassword,
     SetPassword,
 )
+from ansible_collections.cistern.core.plugins.module_utils.host.errors import Refused
 from fake_session import Clock, FakeSession
 from messages import Message
 
@@ -66,7 +70,8 @@ def test_alternate_role_name_fits_the_postgresql_identifier_limit(role):
     ],
 )
 def test_active_application_login_role_is_determined_from_the_stored_password_hashes(states, name, following, whole):
-    assert determine_rotation(ROLES, have(*states)) == Rotation(name, following, whole)
+    expected = Rotation(name, following, whole, has_other_password=OLD in states)
+    assert determine_rotation(ROLES, have(*states)) == expected
 
 
 def test_password_rotation_state_is_none_before_the_application_login_roles_exist():
@@ -139,19 +144,21 @@ def test_restore_sets_the_current_application_password_on_restored_roles(monkeyp
 
 
 @pytest.mark.parametrize(
-    ("restarted", "leaves", "seconds"),
+    ("options", "leaves", "seconds", "is_refused"),
     [
-        # A client that connects for each request is invisible, and uses the old password until it rereads its .env.
-        (False, 0, 60),
-        (True, 0, 10),
-        (True, 20, 30),
-        (True, 500, 60),
+        ({}, 0, 10, False),
+        ({}, 20, 0, True),
+        ({"restarted": True}, 20, 30, False),
+        ({"restarted": True}, 500, 45, True),
+        ({"restarted": True, "confirm": ["chat"]}, 500, 0, False),
+        ({"grace_seconds": 60}, 500, 60, False),
     ],
 )
-def test_old_password_is_revoked_early_only_if_all_applications_were_restarted(monkeypatch, restarted, leaves, seconds):
+def test_old_password_is_kept_while_it_has_sessions(monkeypatch, options, leaves, seconds, is_refused):
     clock = Clock(monkeypatch)
     session = FakeSession(lambda *_query: [{"text": "chat_app from 10.0.0.9"}] if clock.now < leaves else [])
     monkeypatch.setattr(client, "connect", lambda _where: session)
-    options = {"roles": ROLES, "role": ROLES[1], "grace_seconds": 60, "restarted": restarted}
-    remaining = apply.wait_until_old_role_is_unused(PasswordSpec(database="chat", port=5432, password="x", **options))
-    assert seconds <= clock.now <= seconds + 1 and bool(remaining) == (leaves > 60)
+    spec = PasswordSpec(database="postgres", port=5432, password="x", roles=ROLES, role=ROLES[1], target="chat")
+    with pytest.raises(Refused, match="ACCESS_OLD_PASSWORD_IN_USE") if is_refused else contextlib.nullcontext():
+        assert bool(apply.wait_until_old_role_is_unused(dataclasses.replace(spec, **options))) == (leaves > 60)
+    assert seconds <= clock.now <= seconds + 1

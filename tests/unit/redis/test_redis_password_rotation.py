@@ -1,11 +1,10 @@
 """Password rotation: accepting the old and new passwords together, and waiting for clients to switch."""
 
 import dataclasses
-import types
 from unittest import mock
 
 import pytest
-from ansible_collections.cistern.core.plugins.module_utils.host import files, wait
+from ansible_collections.cistern.core.plugins.module_utils.host import files
 from ansible_collections.cistern.core.plugins.module_utils.redis import login
 from ansible_collections.cistern.core.plugins.module_utils.redis.acl import User, hash_password
 from ansible_collections.cistern.core.plugins.module_utils.redis.rotation import apply
@@ -15,14 +14,13 @@ from messages import Message
 OLD, NEW, OTHER = map(hash_password, ("the old one", "the new one", "another one"))
 CHAT = User("chat", "+get", digests=[NEW])
 EXPORTER = User("cistern-exporter", "+info", "/nowhere")
-CLIENT = "id={id} addr=10.0.0.9:{id} name={name} age={age} flags=N cmd=get user={user}"
 
 
 class Server:
-    """A fake server with users (as password digests) and connected clients."""
+    """A fake server with users (as password digests)."""
 
-    def __init__(self, clients=(), **users):
-        self.users, self.clients, self.settings = users, clients, {"masterauth": "the old one", "aclfile": ""}
+    def __init__(self, **users):
+        self.users, self.settings = users, {"masterauth": "the old one", "aclfile": ""}
         self.disabled, self.commands = (), []
 
     def execute_command(self, *words):
@@ -39,7 +37,7 @@ class Server:
             return [words[2], self.settings[words[2]]]
         if words[:2] == ("CONFIG", "SET"):
             self.settings[words[2]] = words[3]
-        return {("CLIENT", "ID"): 1, ("CLIENT", "LIST"): "\n".join(self.clients)}.get(words)
+        return None
 
 
 @pytest.fixture
@@ -47,9 +45,7 @@ def rotate(tmp_path, monkeypatch):
     """Return a function that runs one phase against a fake server. `rotate.connect` has the attempts to connect."""
     conf = tmp_path / "redis.conf"
     conf.write_text(f"# {files.HEADER_MARKER}\nport 0\ntls-port 7379\nrequirepass former\nmasterauth links\n")
-    spec = RotationSpec(
-        str(conf), ["10.0.0.1", "10.0.0.2"], 6379, "the new one", True, users=[CHAT, EXPORTER], grace_seconds=60
-    )
+    spec = RotationSpec(str(conf), ["10.0.0.1", "10.0.0.2"], 6379, "the new one", True, users=[CHAT, EXPORTER])
 
     def run(server, **options):
         run.connect.return_value = server
@@ -57,6 +53,7 @@ def rotate(tmp_path, monkeypatch):
 
     run.connect = mock.Mock()
     monkeypatch.setattr(login, "connect_to_server", run.connect)
+    monkeypatch.setattr(apply.clients, "mark_old_connections", mock.Mock())
     return run
 
 
@@ -95,28 +92,3 @@ def test_password_rotation_ignores_the_old_password_of_a_disabled_default_user(r
 def test_password_rotation_tries_old_and_new_passwords_on_the_tls_and_plaintext_ports(rotate):
     rotate(Server(default=[NEW], chat=[NEW]))
     rotate.connect.assert_called_once_with(["10.0.0.1"], [7379, 6379], ["the new one", "former", "links"])
-
-
-@pytest.mark.parametrize(
-    "clients, restarted, seconds, left",
-    [
-        # A client that connects per request is not listed, and uses the old password until it reloads its .env.
-        ([], False, 60, 0),
-        ([], True, 0, 0),
-        ([{"age": 500}], True, 60, 1),
-        ([{"age": 5}], True, 0, 0),
-        ([{"age": 500, "user": "theirs"}, {"age": 500, "name": "sentinel-1-cmd"}], True, 0, 0),
-        ([{"age": 500}], False, 60, 1),
-    ],
-)
-def test_old_password_is_revoked_early_only_if_all_applications_were_restarted(
-    rotate, monkeypatch, clients, restarted, seconds, left
-):
-    lines = [CLIENT.format(**{"id": 7 + n, "name": "", "user": "chat", **each}) for n, each in enumerate(clients)]
-    server, clock = Server(lines, default=[NEW], chat=[OLD, NEW]), [0]
-    times = types.SimpleNamespace(
-        monotonic=lambda: clock[0], sleep=lambda spent: clock.__setitem__(0, clock[0] + spent)
-    )
-    monkeypatch.setattr(wait, "time", times)
-    result = rotate(server, phase="wait", restarted=restarted, elapsed_seconds=10)
-    assert (clock[0], len(result.old_connections)) == (seconds, left)

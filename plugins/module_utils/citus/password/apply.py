@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 
-from ...host import wait
+from ...host import access, wait
 from ...host.safety import refuse_unconfirmed_risks
 from ...host.steps import require_convergence
 from .. import advisory_locks, client, errors, login_limits
@@ -22,15 +22,17 @@ def run_phase(spec: PasswordSpec, check_mode: bool, begin_changes: Callable[[], 
     """Run one phase of the module citus_password. Raises one of errors.FAILURES."""
     if spec.phase == "observe":
         with client.connect(spec) as session:
-            rotation = determine_rotation(spec.roles, read_roles(session, spec.roles, spec.password))
+            roles = read_roles(session, spec.roles, spec.password, spec.users)
+            rotation = determine_rotation(spec.roles, roles)
             return PasswordResult(
                 role=rotation.active if rotation else "",
                 is_primary=not session.is_in_recovery(),
                 has_data_login=bool(rotation and rotation.has_data_login),
+                accepted=[name for name, role in roles.items() if role.can_login and role.password_matches],
                 limits=login_limits.read_limits(replace(spec, database=spec.limits_in)) if spec.limits_in else None,
             )
     if spec.phase == "wait":
-        return PasswordResult(old_connections=[] if check_mode else wait_until_old_role_is_unused(spec))
+        return PasswordResult(old_connections="" if check_mode else wait_until_old_role_is_unused(spec))
     steps = _converge(spec, check_mode, begin_changes)
     return PasswordResult(bool(steps), [*map(str, steps)])
 
@@ -68,17 +70,22 @@ def set_password(session: client.Session, names: Sequence[str], role: str, passw
         step.apply(Login(session, names[0], password))
 
 
-def wait_until_old_role_is_unused(spec: PasswordSpec) -> list[str]:
-    """Give clients `grace_seconds` to switch to the new password, and return the remaining sessions of the old role.
+def wait_until_old_role_is_unused(spec: PasswordSpec) -> str:
+    """Return the sessions of the old roles once their passwords may be revoked, or raise Refused.
 
-    The wait ends earlier if all applications were restarted and the old role has had no sessions for QUIET_SECONDS.
+    After a restart of the applications, the wait continues for as long as old sessions keep closing.
     """
-    others, last_seen = [name for name in spec.roles if name != spec.role], 0.0
+    others = [name for name in spec.roles if name != spec.role]
     others += [select_data_role(spec.roles, name) for name in others]
     with client.connect(spec) as session:
-        for elapsed in wait.poll(spec.grace_seconds, 0.5):
-            remaining = list_client_sessions(session, others, spec.nodes)
-            last_seen = elapsed if remaining else last_seen
-            if spec.restarted and elapsed - last_seen > QUIET_SECONDS:
-                break
-    return remaining
+
+        def list_sessions() -> list[str]:
+            return list_client_sessions(session, others, spec.nodes)
+
+        if spec.grace_seconds is not None:
+            return access.format_names(wait.until(list_sessions, spec.grace_seconds, 1, lambda _sessions: False))
+        if spec.restarted and spec.target not in spec.confirm:
+            access.wait_while_closing(list_sessions)
+        remaining = wait.until(list_sessions, QUIET_SECONDS, 0.2)
+    access.refuse_early_revocation(remaining, spec.target, spec.confirm)
+    return access.format_names(remaining)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ..access import DATA_ROLES
 from ..client import Session
 from ..scram import password_matches_scram_hash
-from .spec import derive_data_password
+from .spec import UserPassword, derive_data_password
 
 
 @dataclass(frozen=True)
@@ -26,11 +26,13 @@ class _RoleRow:
     rolpassword: str | None
 
 
-def read_roles(session: Session, names: Sequence[str], password: str) -> dict[str, Role]:
-    """Return the existing roles of the owner, whose `names` and `password` are given, and of the data login."""
+def read_roles(
+    session: Session, names: Sequence[str], password: str, users: Sequence[UserPassword] = ()
+) -> dict[str, Role]:
+    """Return the existing roles of the owner, whose `names` and `password` are given, the data login and `users`."""
     query = "SELECT rolname, rolcanlogin, rolpassword FROM pg_catalog.pg_authid WHERE rolname = ANY (%s)"
     passwords = dict.fromkeys(DATA_ROLES, derive_data_password(names[0], password))
-    passwords |= dict.fromkeys(names, password)
+    passwords |= dict.fromkeys(names, password) | {user.name: user.password for user in users}
     return {
         row.rolname: Role(
             can_login=row.rolcanlogin,

@@ -44,4 +44,5 @@ def determine_rotation(names: Sequence[str], roles: Mapping[str, Role]) -> Rotat
         next=[*matching, *free, ""][0],
         is_converged=not plan_password_changes(names, roles, active, alone=True),
         has_data_login=DATA_ROLES[0] in roles,
+        has_other_password=matching != with_password,
     )

@@ -30,14 +30,23 @@ class _Login:
 
 
 @dataclass(frozen=True)
+class UserPassword:
+    name: str
+    password: Secret
+
+
+@dataclass(frozen=True)
 class PasswordSpec(Connection, _Login):
     """The options of the module citus_password, which documents them."""
 
     role: str = ""
     phase: Literal["observe", "replace", "add", "wait"] = "replace"
     nodes: list[str] = field(default_factory=list)
-    grace_seconds: int = 0
+    grace_seconds: int | None = None
     restarted: bool = False
+    target: str = ""
+    confirm: list[str] = field(default_factory=list)
+    users: list[UserPassword] = field(default_factory=list)
     limits_in: str = ""
 
 
@@ -52,6 +61,8 @@ class Rotation:
     # Whether the active role of each login has the requested password, and the other has none.
     is_converged: bool
     has_data_login: bool = True
+    # Whether a role of the owner has a password other than the requested one.
+    has_other_password: bool = False
 
 
 @dataclass(frozen=True)
@@ -64,7 +75,9 @@ class PasswordResult:
     is_primary: bool = False
     has_data_login: bool = False
     limits: dict[str, list[str]] | None = None
-    old_connections: list[str] = field(default_factory=list)
+    # The roles that accept their password from the options.
+    accepted: list[str] = field(default_factory=list)
+    old_connections: str = ""
 
 
 def derive_role_names(role: str) -> list[str]:

@@ -6,7 +6,7 @@ import contextlib
 from collections.abc import Iterator
 
 from ...host import files, wait
-from ...host.access import Connection, Revocation
+from ...host.access import PROXY_CHECK_SECONDS, Connection, Revocation
 from .. import acl, configuration, login, proxy, revocations, runtime
 from ..client import Client
 from ..revocations import Logins
@@ -16,8 +16,6 @@ from .spec import InstanceSpec
 from .state import InstanceState
 
 LISTENER_DIRECTIVES = ("bind", "port", "tls-port", "tls-replication", "tls-cluster", "tls-auth-clients")
-# Several intervals of the proxies' health check.
-PROXY_CHECK_SECONDS = 2
 
 
 def find_revocations(spec: InstanceSpec, client: Client | None) -> list[Revocation]:

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable
 
-from ...host import files, safety, wait
-from ...host.endpoint import Endpoint
+from ...host import files, safety
 from ...host.findings import Finding
 from ...host.steps import require_convergence
-from .. import acl, client_list, configuration, flavors, login
+from .. import acl, configuration, flavors, login
 from ..client import Client
 from ..connection import parse_pairs
+from . import clients
 from .plan import RotationState, list_users_with_old_passwords, plan_rotation
 from .spec import RotationResult, RotationSpec
 
-# The CLIENT LIST flag of a client in MONITOR mode, which is not an application.
-MONITOR = "O"
-
 
 def rotate(spec: RotationSpec, check_mode: bool, begin_changes: Callable[[], None]) -> RotationResult:
-    """Raises RuntimeError and login.ERRORS."""
+    """Raises Refused, RuntimeError and login.ERRORS."""
     found = files.read_file_state(spec.conf)
     if not found or not found.text or files.HEADER_MARKER not in found.text:
         # An instance that is not configured yet will only get the new passwords.
@@ -28,8 +25,7 @@ def rotate(spec: RotationSpec, check_mode: bool, begin_changes: Callable[[], Non
     state = read_state(client)
     if spec.phase == "wait":
         names = [name for name in list_users_with_old_passwords(spec, state) if not name.startswith(acl.PREFIX)]
-        remaining = [] if check_mode else _wait_for_old_connections(spec, client, names)
-        return RotationResult(users_with_old_password=names, old_connections=remaining)
+        return RotationResult() if check_mode else clients.wait_for_clients(spec, client, names)
     _require_same_default_user(spec, state)
     steps = plan_rotation(spec, state, spec.phase)
     safety.refuse_unconfirmed_risks(steps, spec, state)
@@ -42,6 +38,8 @@ def rotate(spec: RotationSpec, check_mode: bool, begin_changes: Callable[[], Non
         client.execute_command("CONFIG", "REWRITE")
         state = read_state(client)
         require_convergence(plan_rotation(spec, state, spec.phase))
+    if spec.phase == "accept" and not check_mode:
+        clients.mark_old_connections(spec, client, is_new=bool(steps))
     return RotationResult(
         changed=bool(steps),
         steps=[str(step) for step in steps],
@@ -87,21 +85,3 @@ def _require_same_default_user(spec: RotationSpec, state: RotationState) -> None
                 "redis_default_user, then rotate the passwords",
             )
         )
-
-
-def _wait_for_old_connections(spec: RotationSpec, client: Client, names: Collection[str]) -> list[str]:
-    """Wait for the grace period, or after a restart of the applications until no old connection is left."""
-    for elapsed in wait.poll(spec.grace_seconds, 1):
-        remaining = list_clients_older_than(client, names, spec.elapsed_seconds + elapsed)
-        if spec.restarted and not remaining:
-            break
-    return remaining
-
-
-def list_clients_older_than(client: Client, names: Collection[str], min_age_seconds: float) -> list[str]:
-    """Return the clients that are logged in as an ACL user in `names` and connected for over `min_age_seconds`."""
-    return [
-        f"{Endpoint(each.address, each.port)} {each.name}".strip()
-        for each in client_list.list_clients(client)
-        if each.user in names and MONITOR not in each.flags and each.age_seconds > min_age_seconds
-    ]

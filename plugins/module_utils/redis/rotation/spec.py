@@ -23,9 +23,12 @@ class RotationSpec:
     link_password: Secret | None = None
     users: list[User] = field(default_factory=list)
     phase: Phase = "accept"
-    elapsed_seconds: float = 0
-    grace_seconds: int = 0
+    sentinel_password: Secret = ""
+    rotates_sentinels: bool = False
+    grace_seconds: int | None = None
     restarted: bool = False
+    deployment: str = ""
+    confirm: list[str] = field(default_factory=list)
 
 
 @dataclass(frozen=True)
@@ -35,4 +38,4 @@ class RotationResult:
     users_with_old_password: list[str] = field(default_factory=list)
     # Later phases that have pending steps.
     phases: list[Phase] = field(default_factory=list)
-    old_connections: list[str] = field(default_factory=list)
+    old_connections: str = ""

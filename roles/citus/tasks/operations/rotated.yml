@@ -1,6 +1,5 @@
 ---
-# Second part of cistern.core.citus_rotate. Revokes the old password at the end of the grace period, or earlier
-# if all applications were restarted and citus_rotate_grace_seconds is not set.
+# Second part of cistern.core.citus_rotate. Revokes the old password once its sessions have ended, or after citus_rotate_grace_seconds.
 
 - name: Wait for clients to adopt the new password
   any_errors_fatal: true
@@ -18,11 +17,9 @@
 
     - name: Report how long the old password remains valid
       ansible.builtin.debug:
-        msg: >-
-          [CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for {{ __citus_rotation_plan.seconds }} s more,
-          {{ 'as set by citus_rotate_grace_seconds' if __citus_rotation_plan.is_timed else 'since not every application was restarted with the new one' }}.
+        msg: "[CITUS_ROTATION_GRACE_PERIOD] The old password is accepted for another {{ citus_rotate_grace_seconds }} s."
       run_once: true
-      when: not __citus_rotation_plan.ends_early
+      when: __citus_rotation_plan.is_timed
       tags: [citus, citus_rotate]
 
     - name: Wait for clients that use the old password
@@ -34,8 +31,10 @@
         role: "{{ __citus_rotation_plan.next_role }}"
         password: "{{ __citus_password }}"
         nodes: "{{ __citus_rotation_plan.common_names }}"
-        grace_seconds: "{{ __citus_rotation_plan.seconds }}"
-        restarted: "{{ __citus_rotation_plan.ends_early }}"
+        grace_seconds: "{{ citus_rotate_grace_seconds if __citus_rotation_plan.is_timed else omit }}"
+        restarted: "{{ __citus_rotation_plan.has_restarted_applications }}"
+        target: "{{ __citus_check.database }}"
+        confirm: "{{ __citus_rotation_plan.confirm }}"
       register: __citus_rotation
       when: __citus_node.is_present and __citus_node.is_primary
       tags: [citus, citus_rotate]
@@ -43,10 +42,18 @@
     - name: Report connections that still use the old password
       ansible.builtin.debug:
         msg: >-
-          [CITUS_ROTATION_OLD_CONNECTIONS]
-          {{ inventory_hostname }}: {{ __citus_rotation.old_connections | length }} connections were made with the old password and stay open.
-          These clients need the new password to reconnect: {{ __citus_rotation.old_connections[:5] | join(', ') }}
-      when: __citus_rotation.old_connections | default([]) != []
+          [CITUS_ROTATION_OLD_CONNECTIONS] These sessions stay open, and their clients need the new login to reconnect:
+          {{ __citus_rotation.old_connections }}
+      when: __citus_rotation.old_connections | default('') != ''
+      tags: [citus, citus_rotate]
+
+    - name: Name the applications that were not restarted
+      ansible.builtin.debug:
+        msg: >-
+          [ROTATION_APP_NOT_RESTARTED] The old password is about to be revoked, and this run has not restarted every application.
+          Unless you have done so, restart each client that has not read the new password. To automate that, set app_env_restart.
+      run_once: true
+      when: not __citus_rotation_plan.has_restarted_applications
       tags: [citus, citus_rotate]
 
 # In check mode the new password was not set, so this would report changes to the old role.

@@ -42,6 +42,7 @@
     link_password: "{{ __redis_server.replication_password }}"
     default_user: "{{ redis_default_user | bool }}"
     users: "{{ __redis_instance.users }}"
+    sentinel_password: "{{ __redis_server.sentinel_passwords | last | default('') }}"
   register: __redis_rotated
   when: inventory_hostname in __redis_check.scope.instances
   tags: [redis, redis_rotate]
@@ -100,8 +101,7 @@
     - __redis_sentinel_rollout.is_first
   tags: [redis, redis_rotate]
 
-- name: Record the start of the grace period for the old passwords
+- name: Record whether the rotation affects clients
   ansible.builtin.set_fact:
-    __redis_rotation_began: "{{ now().timestamp() }}"
     __redis_rotation_has_clients: "{{ __redis_rotation.affects_clients }}"
   tags: [always]

@@ -1,6 +1,5 @@
 ---
-# The second part of cistern.core.redis_rotate: waits until the grace period ends. If every application was restarted and
-# redis_rotate_grace_seconds is unset, it waits only until the old connections have closed.
+# The second part of cistern.core.redis_rotate: waits until the old connections have closed, or for redis_rotate_grace_seconds.
 
 - name: Fail if an application may still have an old password
   ansible.builtin.assert:
@@ -16,13 +15,9 @@
 
 - name: Report the grace period for the old passwords
   ansible.builtin.debug:
-    msg: >-
-      [REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for another {{ __redis_rotation.grace_seconds }} s,
-      {{ 'as set by redis_rotate_grace_seconds' if __redis_rotation.is_timed else 'because not every application was restarted with the new ones' }}.
+    msg: "[REDIS_ROTATION_GRACE_PERIOD] The old passwords are accepted for another {{ redis_rotate_grace_seconds }} s."
   run_once: true
-  when:
-    - __redis_rotation_has_clients
-    - not __redis_rotation.has_restarted_applications
+  when: [__redis_rotation_has_clients, __redis_rotation.is_timed]
   tags: [redis, redis_rotate]
 
 - name: Wait for clients that have an old password
@@ -32,23 +27,33 @@
     addresses: "{{ __redis_server.addresses }}"
     port: "{{ __redis_server.port }}"
     password: "{{ __redis_password }}"
-    link_password: "{{ __redis_server.replication_password }}"
     default_user: "{{ redis_default_user | bool }}"
     users: "{{ __redis_instance.users }}"
-    elapsed_seconds: "{{ now().timestamp() - (__redis_rotation_began | float) }}"
-    grace_seconds: "{{ __redis_rotation.grace_seconds }}"
+    sentinel_password: "{{ __redis_server.sentinel_passwords | last | default('') }}"
+    rotates_sentinels: "{{ __redis_rotation.rotates_sentinels }}"
+    grace_seconds: "{{ redis_rotate_grace_seconds if __redis_rotation.is_timed else omit }}"
     restarted: "{{ __redis_rotation.has_restarted_applications }}"
+    deployment: "{{ __redis_instance.deployment_name }}"
+    confirm: "{{ __redis_instance.confirm }}"
   register: __redis_waited
   when:
     - __redis_rotation_has_clients
     - inventory_hostname in __redis_check.scope.instances
   tags: [redis, redis_rotate]
 
-- name: Report connections that still use an old password
+- name: Name the connections that may have an old password
   ansible.builtin.debug:
     msg: >-
-      [REDIS_ROTATION_OLD_CONNECTIONS]
-      {{ inventory_hostname }}: {{ __redis_waited.old_connections | length }} connections predate the new password and stay open.
-      These clients need the new password to reconnect: {{ __redis_waited.old_connections[:5] | join(', ') }}
-  when: __redis_waited.old_connections | default([]) != []
+      [REDIS_ROTATION_OLD_CONNECTIONS] Redis does not report which password a connection has used. These clients stay connected,
+      and need the new password to reconnect unless they were restarted with it: {{ __redis_waited.old_connections }}
+  when: __redis_waited.old_connections | default('') != ''
+  tags: [redis, redis_rotate]
+
+- name: Name the applications that were not restarted
+  ansible.builtin.debug:
+    msg: >-
+      [ROTATION_APP_NOT_RESTARTED] The old password is about to be revoked, and this run has not restarted every application.
+      Unless you have done so, restart each client that has not read the new password. To automate that, set app_env_restart.
+  run_once: true
+  when: [__redis_rotation_has_clients, not __redis_rotation.has_restarted_applications]
   tags: [redis, redis_rotate]
