@@ -4,13 +4,14 @@
 from dataclasses import dataclass, field
 from typing import Annotated
 
-from ..module_utils.app_env import host, leftovers, plan
-from ..module_utils.app_env.spec import EnvSpec
+from ..module_utils.app_env import host, leftovers, logins, plan
+from ..module_utils.app_env.spec import EnvSpec, Login
 from ..module_utils.host import files, fs, packages, privileges
 from ..module_utils.host.errors import Refused
 from ..module_utils.host.findings import Finding, format_all
 from ..module_utils.host.module import AnsibleModule, run_main
 from ..module_utils.host.records import NOT_SECRET
+from ..module_utils.redis import login_trial
 
 DOCUMENTATION = r"""
 module: env_file
@@ -45,6 +46,7 @@ options:
   database_login:
     description: The login in the database URLs, and C(migration_files) like the files of M(cistern.core.systemd_units).
     type: dict
+  logins: {description: The logins that must work before they are written., type: list, elements: dict, default: []}
   validate_only: {description: Whether to only check that the update would be accepted., type: bool, default: false}
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """
@@ -78,6 +80,15 @@ class Options(EnvSpec):
 OPTIONS = Options
 
 
+def _test(login: Login) -> "bool | None":
+    if not login.endpoints:
+        return login.is_accepted
+    # Check mode issues no client certificate.
+    if not all(map(fs.exists, login.certificate)):
+        return True
+    return login_trial.try_login(login.endpoints, login.user, login.password, login.ca, login.certificate)
+
+
 def main() -> None:
     module = AnsibleModule(OPTIONS, needs_root=False, supports_check_mode=True)
     spec = module.options
@@ -88,6 +99,7 @@ def main() -> None:
             module.require_root()
         if spec.validate_only:
             module.exit_json(changed=False)
+        logins.require_working_logins(spec, state, changes, _test)
         for file in changes.writes:
             host.require_owner(file, module.check_mode)
             if text := files.explain_inaccessible_parent(file.path, file.owner):

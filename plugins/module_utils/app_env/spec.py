@@ -35,6 +35,26 @@ class DatabaseLogin:
 
 
 @dataclass(frozen=True)
+class Login:
+    """A login in the file, and how to find out whether it works."""
+
+    # For messages: the deployment or database, and the playbooks that apply a login to it.
+    service: str
+    playbooks: str
+    user: str
+    keys: Annotated[list[str], NOT_SECRET]
+    # "" for the .env file.
+    path: str = ""
+    # For the database, which has been queried already. None if it did not respond.
+    is_accepted: bool | None = None
+    # For Redis: the servers to try, their CAs in PEM format, and the paths of a client certificate and its key.
+    password: Secret = field(default="", repr=False)
+    endpoints: list[str] = field(default_factory=list)
+    ca: str = ""
+    certificate: list[str] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
 class EnvSpec:
     path: FilePath
     # KEY=value lines.
@@ -55,6 +75,7 @@ class EnvSpec:
     # The keys whose URL must keep the database that the operator has chosen, unless `confirm` has the `host`.
     protected_urls: list[str] = field(default_factory=list)
     database_login: DatabaseLogin | None = None
+    logins: list[Login] = field(default_factory=list)
     host: str = ""
     confirm: list[str] = field(default_factory=list)
 

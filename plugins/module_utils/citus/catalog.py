@@ -205,6 +205,8 @@ class CatalogState:
     hidden: list[login_limits.HiddenTables] = field(default_factory=list)
     # The rows of _FORMER_LOGINS.
     former_logins: dict[str, list[str]] = field(default_factory=dict)
+    # The same for the users with `state: absent`.
+    dropped_logins: dict[str, list[str]] = field(default_factory=dict)
 
 
 @dataclass(frozen=True)
@@ -258,12 +260,18 @@ def build_revoke_statements(spec: CatalogSpec) -> list[str]:
     ]
 
 
-def list_revocations(state: CatalogState) -> list[Revocation]:
+def list_revocations(spec: CatalogSpec, state: CatalogState) -> list[Revocation]:
     alternative = "Restore its entry in citus_users, or stop its clients first."
+    replacement = "A user in citus_users has one password, so add another user and move the clients to it."
     return [
         Revocation(f"revoke the login of the user {name}", alternative, clients)
-        for name, clients in sorted(state.former_logins.items())
+        for name, clients in sorted((state.former_logins | state.dropped_logins).items())
         if clients
+    ] + [
+        Revocation(user.name, replacement, is_password=True)
+        for user in spec.users
+        if user.state == "present" and (role := state.roles.get(user.name)) and role.hash
+        if not password_matches_scram_hash(user.password, role.hash)
     ]
 
 
@@ -291,7 +299,10 @@ def read_catalog(session: client.Session, spec: CatalogSpec) -> CatalogState:
     session.execute(SHOW_SHARDS)
     extensions = session.fetch_mapping(bool, "SELECT name, installed_version IS NOT NULL FROM pg_available_extensions")
     missing = [each.name for each in spec.extensions if extensions.get(each.name) is False]
+    absent = [user.name for user in spec.users if user.state == "absent"]
+    of_absent = _FORMER_LOGINS.format(users="SELECT rolname::text FROM pg_roles WHERE rolname = ANY (%s)")
     return CatalogState(
+        dropped_logins=session.fetch_mapping(list[str], of_absent, [absent]) if absent else {},
         roles={role.name: role for role in session.fetch_rows(Role, ROLES)},
         extensions=extensions,
         lacks_grants=session.fetch_value(int, grants[-2]) > 0,

@@ -7,7 +7,7 @@ import json
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ...module_utils.app_env.spec import MARKER
+from ...module_utils.app_env.spec import MARKER, Login
 from ...module_utils.cache.policy import Policy
 from ...module_utils.host import records
 from ...module_utils.host.findings import Finding
@@ -64,6 +64,7 @@ class EnvFile:
     policy: PolicyFile | None
     # The Redis deployment, if the application connects to it with TLS.
     tls_deployment: Deployment | None
+    redis_logins: list[Login]
 
     @property
     def logins(self) -> list[str]:
@@ -156,6 +157,7 @@ def build_env_file(variables: HostVariables, services: Services) -> EnvFile:
         ca=ca,
         policy=None if "CACHE_POLICY" in omitted else policy_file,
         tls_deployment=redis.tls_deployment,
+        redis_logins=redis.logins,
     )
 
 

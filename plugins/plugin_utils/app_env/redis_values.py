@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from urllib.parse import quote, urlencode
 
+from ...module_utils.app_env.spec import Login
 from ...module_utils.host.endpoint import Endpoint, convert_to_connect_address, is_loopback
 from ...module_utils.host.findings import Finding
 from ...module_utils.host.formatting import format_spelling_hint
@@ -23,6 +24,7 @@ from .spec import InvalidVariables, Settings, locate, read_redis_database, requi
 DIRECT_CLIENTS = (modes.SERVER, modes.PRIMARY)
 # The name of the application's client certificate.
 APPLICATION = "application"
+SENTINEL_PASSWORD = "REDIS_SENTINEL_PASSWORD"
 # The TLS parameters of redis-py's URLs. Celery refuses a rediss:// URL without ssl_cert_reqs.
 URL_TLS_VERIFICATION = {"ssl_cert_reqs": "required"}
 URL_TLS_FILES = {"REDIS_TLS_CA": "ssl_ca_certs", "REDIS_TLS_CERT": "ssl_certfile", "REDIS_TLS_KEY": "ssl_keyfile"}
@@ -36,6 +38,8 @@ class RedisValues:
     tls_deployment: Deployment | None = None
     # app_env_redis_database, or None if the inventory does not set it.
     database: int | None = None
+    # The logins of the servers and of the Sentinels, without their CAs.
+    logins: list[Login] = field(default_factory=list)
 
 
 def build_redis_values(variables: HostVariables, settings: Settings, deployments: Deployments) -> RedisValues:
@@ -67,9 +71,34 @@ def build_redis_values(variables: HostVariables, settings: Settings, deployments
         _reject_admin_passwords(settings.redis_user, values, inventory, deployments)
     if "REDIS_PASSWORD" not in values:
         notes = [*notes, f"REDIS_TLS_CERT authenticates the application as the Redis user {settings.redis_user}."]
+    logins = [*_list_logins(values, deployment)]
     if "REDIS_URL" in values:
         values["REDIS_URL"] = _complete_url(values, database or 0)
-    return RedisValues(values, notes, deployment if uses_tls else None, database)
+    return RedisValues(values, notes, deployment if uses_tls else None, database, logins)
+
+
+def _list_logins(values: dict[str, str], deployment: Deployment) -> Iterator[Login]:
+    """`values` has a REDIS_URL without a login and a database."""
+    scheme, _separator, location = values.get("REDIS_URL", "").partition("://")
+    shared = Login(
+        service=deployment.name,
+        playbooks="cistern.core.redis or cistern.core.redis_rotate",
+        user=values.get("REDIS_USERNAME", acl.DEFAULT),
+        keys=["REDIS_URL", "REDIS_USERNAME", "REDIS_PASSWORD"],
+        endpoints=[location] if scheme in ("redis", "rediss") else _format_endpoints(deployment.nodes).split(","),
+        certificate=[values[key] for key in ("REDIS_TLS_CERT", "REDIS_TLS_KEY") if key in values],
+    )
+    if password := values.get("REDIS_PASSWORD"):
+        yield dataclasses.replace(shared, password=password)
+    if password := values.get(SENTINEL_PASSWORD):
+        yield dataclasses.replace(
+            shared,
+            service=f"the Sentinels of {deployment.name}",
+            user=acl.DEFAULT,
+            keys=[SENTINEL_PASSWORD],
+            password=password,
+            endpoints=values["REDIS_SENTINELS"].split(","),
+        )
 
 
 def _require_database(number: int, deployment: Deployment, inventory: Inventory) -> None:

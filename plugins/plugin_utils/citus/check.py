@@ -13,7 +13,6 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ...module_utils.citus.inspection.spec import EtcdDrift, NodeDrift
 from ...module_utils.citus.restore import journal
-from ...module_utils.host.access import find_lockouts
 from ...module_utils.host.backup_repository import format_confirmation
 from ...module_utils.host.claims.spec import Claims
 from ...module_utils.host.findings import Finding, Severity
@@ -44,6 +43,7 @@ from . import (
     groups,
     high_availability,
     inventory,
+    lockouts,
     major_upgrade,
     observation,
     proxies,
@@ -251,7 +251,9 @@ class _Hosts:
             *errors,
             *self._find_resource_problems(self.result.claims),
             *self._find_node_errors(),
-            *self._find_lockouts(),
+            *lockouts.find_lockouts(
+                nodes, self.observed, self.request.operation, self.request.confirmed, self.result.has_proxies
+            ),
             *self._report_backup_probes(),
             *self._find_missing_repository(),
             *self._find_deleted_proxies(),
@@ -432,13 +434,6 @@ class _Hosts:
             for error in [*report.errors, *(observed.catalog.errors if observed.catalog else ())]:
                 yield name_hosts(error, [host])
         yield from self._find_unfinished_restores()
-
-    def _find_lockouts(self) -> list[Finding]:
-        """Return the logins in use that this run would revoke. The other operations do not apply pg_hba.conf."""
-        if self.request.operation not in ("", "citus_remove", "citus_restart", "citus_rotate", "citus_upgrade"):
-            return []
-        found = {host: each.catalog.revocations for host, each in self.observed.items() if each.catalog}
-        return find_lockouts(found, self.cluster.database, self.request.confirmed)
 
     def _find_unfinished_restores(self) -> Iterator[Finding]:
         for node in (each for each in self.cluster.nodes if each.host in self.reports):

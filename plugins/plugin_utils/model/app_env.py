@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable
-from dataclasses import dataclass, field
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field, replace
 
-from ...module_utils.app_env.spec import MARKER, DatabaseLogin, EnvSpec
+from ...module_utils.app_env.spec import MARKER, DatabaseLogin, EnvSpec, Login
+from ...module_utils.app_env.urls import find_user
 from ...module_utils.citus.access import DATA_ROLES
-from ...module_utils.citus.password.spec import PasswordResult
+from ...module_utils.citus.password.spec import PasswordResult, UserPassword
 from ...module_utils.host import records
 from ...module_utils.host.files import File
 from ...module_utils.host.findings import Finding, format_all
 from ..app_env import database, dotenv, env_file
 from ..app_env.delivery import CommandResult
+from ..app_env.redis_values import SENTINEL_PASSWORD
 from ..app_env.spec import Services
 from ..cache.spec import CacheCheck
 from ..citus.result import CitusCheck
@@ -150,9 +152,38 @@ class Application(Client):
             frozen=self._list_frozen_keys(),
             protected_urls=env.protected_urls,
             database_login=self._describe_database_login(),
+            logins=[] if self._precedes_servers() else [*self._list_redis_logins(), *self._list_database_logins()],
             host=self.host,
             confirm=self.confirmations,
         )
+
+    def _precedes_servers(self) -> bool:
+        """Whether check mode has skipped changes to the servers that precede the file in a real run."""
+        plans = [(Register.REDIS_PLAN, "redis"), (Register.CITUS_VALIDATED, "citus")]
+        return bool(self["ansible_check_mode"]) and any(
+            self.results.get_status(register, host) for register, group in plans for host in self.groups[group]
+        )
+
+    def _list_redis_logins(self) -> list[Login]:
+        """During a rotation, only one Sentinel of Redis 6.0 has the new password."""
+        ca = next((file.text or "" for file in self.list_redis_ca_files()), "")
+        is_rotation = self.variables.get("__cistern_operation") == "redis_rotate"
+        logins = (each for each in self.env.redis_logins if not (is_rotation and SENTINEL_PASSWORD in each.keys))
+        return [replace(each, ca=ca, keys=[key for key in each.keys if key in self.env.values]) for each in logins]
+
+    def _list_database_logins(self) -> Iterator[Login]:
+        env, reported = self.env, self.reported_login
+        own = {key: str(env.values[key]) for key in env.database_keys if key in env.values}
+        for path, urls in (("", own), (env.settings.migration_path, env.migration_urls)):
+            if self.cluster and urls:
+                user = find_user(next(iter(urls.values())))
+                playbooks = "cistern.core.citus or cistern.core.citus_rotate"
+                is_accepted = user in reported.accepted if reported.role else None
+                yield Login(self.cluster.database, playbooks, user, [*urls], path, is_accepted)
+
+    def list_database_users(self) -> list[UserPassword]:
+        users = self.coordinator.present_users if self.coordinator else []
+        return [UserPassword(user.name, user.password) for user in users]
 
     def _read_citus_cas(self) -> str:
         if not self.coordinator:
@@ -225,6 +256,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "coordinators": lambda variables: Client(variables).list_coordinators_to_query(),
     "database_role": lambda variables: Client(variables).reported_login.role,
     "database_password": lambda variables: Application(variables).database_password,
+    "database_users": lambda variables: Application(variables).list_database_users(),
     "file": lambda variables: Application(variables).describe_env_file(),
     "database_keys": lambda variables: Application(variables).env.database_keys,
     "redis_ca_files": lambda variables: Application(variables).list_redis_ca_files(),

@@ -20,6 +20,7 @@ SPECS: dict[str, Callable[[HostVariables], object]] = {
     "password": lambda variables: ClusterModel(variables).node.password,
     "reach_error": lambda variables: str(ClusterModel(variables).check_reachability() or ""),
     "primaries_error": lambda variables: str(ClusterModel(variables).check_primaries_are_reachable() or ""),
+    "lockouts": lambda variables: format_all(ClusterModel(variables).find_lockouts()),
     "locks": lambda variables: ClusterModel(variables).list_lock_hosts(),
     "topology": lambda variables: ClusterModel(variables).build_topology_spec(),
     "final_topology": lambda variables: ClusterModel(variables).build_topology_spec(keeps_patroni_groups=False),

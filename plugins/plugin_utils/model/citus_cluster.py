@@ -14,7 +14,7 @@ from ...module_utils.citus.password.spec import Rotation
 from ...module_utils.citus.server.spec import ServerResult
 from ...module_utils.host.facts import Facts
 from ...module_utils.host.findings import Finding
-from ..citus import groups, spec, targets
+from ..citus import groups, lockouts, spec, targets
 from ..citus.check import find_failed_hosts
 from ..citus.observation import Observation
 from ..citus.result import CitusCheck
@@ -210,6 +210,13 @@ class ClusterModel(Model):
         """The hosts to which tasks/reach.yml could not connect."""
         hosts = self["ansible_play_hosts_all"]
         return [host for host in hosts if self.results.is_unreachable(Register.CITUS_REACHED, host)]
+
+    def find_lockouts(self) -> list[Finding]:
+        """Apply the guard to the latest inspection of this node."""
+        operation = str(self.variables.get("__cistern_operation") or "")
+        observed = {self.host: self.observed}
+        found = lockouts.find_lockouts([self.node], observed, operation, self.confirmations, self.check.has_proxies)
+        return [each for each in found if each.code == "ACCESS_PASSWORD_REVOKED"]
 
     def check_reachability(self) -> Finding | None:
         operation, target = (str(self.variables.get(name) or "") for name in ("__cistern_operation", "cistern_target"))

@@ -30,8 +30,9 @@ argument_specs:
         default: ''
       app_env_redis_user:
         description:
-          - The ACL user in the deployment's C(redis_users) that the application logs in as. If empty, it uses C(default), which has all permissions.
-          - B(On change:) live. After a deletion, the file contains C(redis_password), and the run warns about that.
+          - The ACL user in the deployment's C(redis_users) that the application logs in as. It is required if the deployment has any.
+            V(default), or an empty value without such users, selects the administrator and C(redis_password).
+          - B(On change:) live. The servers must already accept the user.
         type: str
         default: ''
       app_env_redis_database:

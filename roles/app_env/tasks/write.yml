@@ -15,6 +15,7 @@
     roles: "{{ __citus_check.roles }}"
     limits_in: "{{ __citus_check.database }}"
     password: "{{ lookup('cistern.core.spec', 'app_env.database_password') }}"
+    users: "{{ lookup('cistern.core.spec', 'app_env.database_users') }}"
   register: __app_env_login
   delegate_to: "{{ __app_env_coordinator.host | default(inventory_hostname) }}"
   loop: "{{ lookup('cistern.core.spec', 'app_env.coordinators') }}"
@@ -70,6 +71,7 @@
     frozen: "{{ __app_env_file.frozen }}"
     protected_urls: "{{ __app_env_file.protected_urls }}"
     database_login: "{{ __app_env_file.database_login | default(omit, true) }}"
+    logins: "{{ __app_env_file.logins }}"
     confirm: "{{ __app_env_file.confirm }}"
     libraries: "{{ {'dotenv': 'python3-dotenv', 'redis': 'python3-redis'} | combine({'psycopg2': 'python3-psycopg2'} if __app_env_services.citus else {}) }}"
   register: __app_env_written

@@ -1,4 +1,18 @@
 ---
+- name: Read the logins of a server that was stopped during the inspection
+  ansible.builtin.include_tasks: {file: inspect_node.yml, apply: {tags: [citus, citus_configure]}}
+  when:
+    - __citus_observed.node.metadata | default({}) is none
+    - __cistern_operation | default('') == '' and not ansible_check_mode
+  tags: [citus, citus_configure]
+
+- name: Keep the passwords that the started server accepts
+  ansible.builtin.fail:
+    msg: "{{ __citus_lockouts | join(' ') }}"
+  vars: {__citus_lockouts: "{{ lookup('cistern.core.spec', 'citus.lockouts') }}"}
+  when: __citus_lockouts != []
+  tags: [citus, citus_configure]
+
 - name: Create the database, its roles and the Citus extension
   ansible.builtin.import_tasks: database.yml
   tags: [citus, citus_configure]

@@ -154,6 +154,9 @@ def test_user_without_an_entry_loses_its_login_and_its_sessions(single):
         assert drift.changes.revoked == ["former", "idle"] and [each.clients for each in drift.revocations] == [
             ["a local client"]
         ]
+        users = [catalog.User("former", "read_only", "absent"), catalog.User("idle", "read_only", "present", "y")]
+        found = inspect(node, other_roles=["own"], users=users).revocations
+        assert [(bool(each.clients), each.is_password) for each in found] == [(True, False), (False, True)]
         spec = catalog.CatalogSpec(owner=APPLICATION, database=DATABASE, port=node.port, other_roles=["own"])
         for statement in catalog.build_revoke_statements(spec):
             node.sql(statement, options=LOCAL_DDL)

@@ -12,11 +12,12 @@ import dotenv
 import pytest
 import yaml
 from issued_certificates import create_authority
+from local_deployment import Deployment
 from messages import Message, extract_codes, extract_messages
 from pydantic_settings import BaseSettings
 
 ROOT = Path(__file__).resolve().parents[3]
-URL = "redis://default:it%27s%20a%20%24ecret%20%7B%7B@10.0.0.1:6379/0"
+URL = "redis://default:it%27s%20a%20%24ecret%20%7B%7B@127.99.0.1:6479/0"
 
 
 def play(directory, groups, *options, name="playbooks/app_env"):
@@ -41,12 +42,13 @@ def groups(directory, **own):
     server = {
         "redis_deployment": "cache",
         "redis_password": "it's a $ecret {{ '{{' }}",
-        "redis_bind": ["127.0.0.1", "10.0.0.1"],
+        "redis_bind": ["127.99.0.1"],
+        "redis_port": 6479,
         **chat_policy.VARIABLES,
     }
     return {
-        "app": {"hosts": {"app1": {**account, **own}}},
-        "redis": {"children": {"cache": {"hosts": {"redis1": {"ansible_host": "10.0.0.1", **server}}}}},
+        "app": {"hosts": {"app1": {"ansible_host": "127.99.0.1", **account, **own}}},
+        "redis": {"children": {"cache": {"hosts": {"redis1": {"ansible_host": "127.99.0.1", **server}}}}},
     }
 
 
@@ -66,6 +68,23 @@ def test_app_env_playbook_is_idempotent_and_prints_no_secrets(tmp_path):
     assert found["REDIS_URL"] == URL and found["CACHE_DEFAULT_TTL"] == "3600"
     code, output = play(tmp_path, wanted, "--diff")
     assert code == 0 and "changed=0" in output, output
+
+
+def test_env_file_gets_only_a_password_that_the_server_accepts(tmp_path, network):
+    server = Deployment(network).converge().instances[0]
+    inventory, path = groups(tmp_path, ansible_host=server.address), tmp_path / "srv/.env"
+    own = inventory["redis"]["children"]["cache"]["hosts"]["redis1"]
+    own |= {"ansible_host": server.address, "redis_bind": [server.address], "redis_port": server.port}
+    code, output = play(tmp_path, inventory, "--check", "-e", "cistern_confirm=app1")
+    assert code != 0 and "APP_ENV_PASSWORD_REJECTED" in extract_codes(output), output
+    server.call("ACL SETUSER", "default", ">it's a $ecret {{")
+    code, output = play(tmp_path, inventory)
+    assert code == 0, output
+    before = path.read_text()
+    server.service.stop()
+    own["redis_password"] = "the password of another vault"
+    code, output = play(tmp_path, inventory)
+    assert code != 0 and "APP_ENV_PASSWORD_UNTESTED" in extract_codes(output) and path.read_text() == before, output
 
 
 class GuideSettings(BaseSettings):
@@ -90,7 +109,7 @@ def test_app_env_playbook_updates_the_env_file_of_the_setup_guide(tmp_path):
     path.write_text(before)
     omitted = dict.fromkeys(["CACHE_POLICY", *re.findall(r"\w+_TTL", own)])
     inventory = groups(tmp_path, app_env_path=str(path), app_env=omitted)
-    code, output = play(tmp_path, inventory, "--diff", "-vvv")
+    code, output = play(tmp_path, inventory, "--diff", "-vvv", "-e", "cistern_confirm=app1")
     assert code == 0 and "APP_ENV_REPLACED" in extract_codes(output) and "+REDIS_PASSWORD=" in output, output
     assert "old-password" not in output and "ecret {{" not in output
     assert path.read_text().endswith(own) and path.with_name(".env.before-cistern").read_text() == before
@@ -101,11 +120,11 @@ def test_app_env_playbook_updates_the_env_file_of_the_setup_guide(tmp_path):
 @pytest.mark.parametrize(("option", "number"), [("app_env_redis_database=3", "3"), ("cistern_confirm=app1", "0")])
 def test_url_moves_to_another_database_only_on_request(option, number, tmp_path):
     (path := tmp_path / ".env").touch(0o600)
-    path.write_text(before := "REDIS_URL=redis://:old-password@localhost/3\n")
+    path.write_text(before := f"REDIS_URL={URL.replace('127.99.0.1', 'localhost')[:-1]}3\n")
     inventory = groups(tmp_path, app_env_path=str(path))
     code, output = play(tmp_path, inventory, "--diff", "-vvv")
     assert code != 0 and "APP_ENV_DATABASE_DIFFERS" in extract_codes(output) and path.read_text() == before, output
-    assert "old-password" not in output
+    assert "24ecret" not in output
     code, output = play(tmp_path, inventory, "-e", option)
     assert code == 0 and dotenv.dotenv_values(path)["REDIS_URL"] == URL[:-1] + number, output
 
@@ -113,7 +132,9 @@ def test_url_moves_to_another_database_only_on_request(option, number, tmp_path)
 def test_database_role_of_the_existing_file_is_kept_while_postgresql_is_down(tmp_path):
     create_authority(tmp_path, "ca")
     (path := tmp_path / ".env").touch(0o600)
-    path.write_text("# DB=postgresql://shop:x@old\nexport DB=postgresql://shop_b:x@old/app\nDATABASE_URL=sqlite://\n")
+    path.write_text(
+        "# DB=postgresql://shop:x@old\nexport DB=postgresql://shop_b:sixteen%20letters.@old/app\nDATABASE_URL=sqlite://\n"
+    )
     inventory = groups(tmp_path, app_env_path=str(path), app_env_database_urls={"DB": "sqlalchemy_asyncpg"})
     node = {"ansible_host": "10.0.0.2", "citus_port": 6999, "citus_client_networks": ["10.0.0.0/24"]}
     node |= {"citus_user": "shop", "citus_password": "sixteen letters.", "citus_ca_dir": str(tmp_path)}

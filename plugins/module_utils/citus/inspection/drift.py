@@ -41,6 +41,7 @@ from ..tables.observe import observe_tables
 from ..tables.plan import collect_table_warnings, find_undeclared_tables, plan_table_distribution
 from ..tables.spec import TablesSpec, parse_tables
 from ..upgrade.spec import format_journal_path, read_journal
+from . import clients
 from .spec import (
     SOURCES_FILE,
     CatalogDrift,
@@ -84,7 +85,15 @@ def observe_citus_host(request: CitusRequest) -> CitusObservation:
 
 def detect_node_drift(spec: ServerSpec) -> NodeDrift:
     try:
-        return describe_node(inspect_server(spec, may_rotate=True))
+        server = inspect_server(spec, may_rotate=True)
+        report = describe_node(server)
+        connections = clients.list_connections(spec.port, report.pgbouncer_port) if server.state.running else []
+        return replace(
+            report,
+            connections=connections,
+            revocations=clients.find_excluded_clients(server, connections),
+            api_clients=clients.list_api_clients(server),
+        )
     except FAILURES as error:
         raise RuntimeError(describe_failure(error, spec)) from error
 
@@ -213,7 +222,7 @@ def detect_catalog_drift(spec: catalog.CatalogSpec) -> CatalogDrift:
         changes=changes,
         errors=[*catalog.find_unavailable_extensions(spec, state), *catalog.find_unsafe_extensions(state)],
         libraries=state.libraries,
-        revocations=catalog.list_revocations(state),
+        revocations=catalog.list_revocations(spec, state),
     )
 
 

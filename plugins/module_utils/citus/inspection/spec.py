@@ -7,6 +7,7 @@ from typing import Literal
 
 from ...etcd.spec import EtcdSpec
 from ...etcd.state import Member
+from ...host.access import Connection as ClientConnection
 from ...host.access import Revocation
 from ...host.certificate import CertificateState
 from ...host.findings import Finding
@@ -89,6 +90,11 @@ class NodeDrift(Drift):
     admits_proxies: bool = False
     # The port of the installed PgBouncer service.
     pgbouncer_port: int | None = None
+    # The connections to PostgreSQL and PgBouncer, and the clients that the new pg_hba.conf rejects.
+    connections: list[ClientConnection] = field(default_factory=list)
+    revocations: list[Revocation] = field(default_factory=list)
+    # The addresses that query Patroni's API, if the run closes it to the proxies.
+    api_clients: list[str] = field(default_factory=list)
     # The URIs in SOURCES_FILE.
     package_sources: list[str] = field(default_factory=list)
     # The machine's other nodes, if this one is not installed.
