@@ -45,4 +45,4 @@
   rescue:
     - name: Record the failure
       ansible.builtin.set_fact:
-        __citus_failure: "{{ inventory_hostname }}: {{ ansible_failed_result.msg | default(ansible_failed_task.name) }}"
+        __citus_failure: "{{ inventory_hostname }}: {{ ansible_failed_result.msg | default(ansible_failed_task.name) | split(', query list:') | first | trim }}"
