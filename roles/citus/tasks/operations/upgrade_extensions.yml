@@ -5,7 +5,7 @@
   when:
     - __citus_failures == []
     - __citus_node.is_primary
-    - __citus_ending == 'COMMIT' or __citus_packages.is_extension_outdated
+    - __citus_packages.is_extension_outdated or __citus_ending == 'COMMIT'
   become: true
   become_user: postgres
   # Without pipelining, becoming an unprivileged user requires the acl package.

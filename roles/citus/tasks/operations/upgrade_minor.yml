@@ -28,8 +28,9 @@
     major: "{{ postgresql_version | string }}"
     query: "{{ lookup('cistern.core.spec', 'citus.replacement_query') }}"
   when:
-    - __citus_node.is_present and __citus_packages.upgrades != {}
-    - __citus_node.is_primary or __citus_packages.extensions != []
+    - __citus_node.is_present
+    - __citus_packages.upgrades != {}
+    - "[__citus_node.is_primary, __citus_packages.extensions] is any"
   tags: [citus, citus_upgrade]
 
 - name: Keep the plan, which later inspections would change

@@ -20,7 +20,7 @@
       {% endfor %}
   when:
     - __citus_may_have_updated | bool
-    - __citus_node.has_failed_peer or __citus_packages.copies != __citus_copies
+    - "[__citus_node.has_failed_peer, __citus_packages.copies != __citus_copies] is any"
   run_once: true
 
 - name: Find the copies of the old packages
