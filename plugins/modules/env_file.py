@@ -46,7 +46,22 @@ options:
   database_login:
     description: The login in the database URLs, and C(migration_files) like the files of M(cistern.core.systemd_units).
     type: dict
-  logins: {description: The logins that must work before they are written., type: list, elements: dict, default: []}
+  logins:
+    description: The logins that must work before they are written.
+    type: list
+    elements: dict
+    default: []
+    suboptions:
+      service: {description: "The deployment or database, for messages.", type: str, required: true}
+      playbooks: {description: "The playbooks that apply a login to it, for messages.", type: str, required: true}
+      user: {description: The user., type: str, required: true}
+      keys: {description: The keys that contain the password., type: list, elements: str, required: true}
+      path: {description: "The file with these keys, if it is not O(path).", type: str, default: ''}
+      is_accepted: {description: "Whether the database accepted the login, if it responded.", type: bool}
+      password: {description: The Redis password., type: str, default: ''}
+      endpoints: {description: The Redis servers to try., type: list, elements: str, default: []}
+      ca: {description: Their CAs in PEM format., type: str, default: ''}
+      certificate: {description: Paths of a client certificate and its key., type: list, elements: str, default: []}
   validate_only: {description: Whether to only check that the update would be accepted., type: bool, default: false}
   libraries: {description: "Python libraries to look for, as import name and APT package.", type: dict, default: {}}
 """

@@ -31,7 +31,7 @@
         role: "{{ __citus_rotation_plan.next_role }}"
         password: "{{ __citus_password }}"
         nodes: "{{ __citus_rotation_plan.common_names }}"
-        grace_seconds: "{{ citus_rotate_grace_seconds if __citus_rotation_plan.is_timed else omit }}"
+        grace_seconds: "{{ citus_rotate_grace_seconds | int if __citus_rotation_plan.is_timed else omit }}"
         restarted: "{{ __citus_rotation_plan.has_restarted_applications }}"
         target: "{{ __citus_check.database }}"
         confirm: "{{ __citus_rotation_plan.confirm }}"

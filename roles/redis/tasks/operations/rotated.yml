@@ -31,7 +31,7 @@
     users: "{{ __redis_instance.users }}"
     sentinel_password: "{{ __redis_server.sentinel_passwords | last | default('') }}"
     rotates_sentinels: "{{ __redis_rotation.rotates_sentinels }}"
-    grace_seconds: "{{ redis_rotate_grace_seconds if __redis_rotation.is_timed else omit }}"
+    grace_seconds: "{{ redis_rotate_grace_seconds | int if __redis_rotation.is_timed else omit }}"
     restarted: "{{ __redis_rotation.has_restarted_applications }}"
     deployment: "{{ __redis_instance.deployment_name }}"
     confirm: "{{ __redis_instance.confirm }}"
