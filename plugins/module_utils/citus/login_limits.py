@@ -18,6 +18,7 @@ from .spec import Connection
 _LOGINS = "(SELECT oid, rolname FROM pg_roles WHERE rolcanlogin AND NOT rolsuper AND NOT rolbypassrls)"
 # Row-level security applies to the table `c` for the role `r`, and `p` is a policy for both.
 _IS_ENFORCED = """c.relrowsecurity AND NOT c.relispartition AND has_table_privilege(r.oid, c.oid, 'SELECT')
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE (classid, objid, deptype) = (c.tableoid, c.oid, 'e'))
     AND (c.relforcerowsecurity OR NOT pg_has_role(r.oid, c.relowner, 'USAGE'))"""
 _POLICIES = """SELECT FROM pg_policy p WHERE polrelid = c.oid AND polqual IS NOT NULL AND EXISTS (
     SELECT FROM unnest(polroles) id WHERE CASE id WHEN 0 THEN true ELSE pg_has_role(r.oid, id, 'USAGE') END)"""

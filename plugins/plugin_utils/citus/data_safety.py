@@ -23,6 +23,7 @@ NEW_CLUSTER_CODES = ("CITUS_DATA_DIR_MISSING", "CITUS_DATA_DIR_NOT_EMPTY")
 # Refusals that depend on the current data. A restore checks the locale and the files that a start needs by itself.
 CURRENT_DATA_CODES = (
     *NEW_CLUSTER_CODES,
+    "CITUS_UNLOGGED_TABLES_EMPTIED",
     *("CITUS_LOCALE_CHANGED", "CITUS_SERVER_IS_STANDBY", "CITUS_SHARD_MOVE_RUNNING", "FILE_NEEDED_AT_START"),
 )
 

@@ -1,9 +1,11 @@
 """A standby lacks its primary's unlogged tables, and must have room for its WAL."""
 
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+import yaml
 from ansible_collections.cistern.core.plugins.module_utils.citus.server import spec as server_spec
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.observe import add_settings
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.plan import check_unlogged_tables
@@ -31,6 +33,14 @@ from test_citus_patroni import UNMANAGED, make_state, set_max_connections
 def test_inspection_refuses_a_run_that_would_empty_unlogged_tables(restart, want, have, is_refused):
     server = make_state(deep_merge(want, {"patroni": {"restart": restart}}), {**have, "unlogged": ["sessions"]})
     assert extract_codes(check_unlogged_tables(*server)) == ["CITUS_UNLOGGED_TABLES_EMPTIED"] * is_refused
+
+
+@pytest.mark.parametrize("operation", ["switchover", "restart", "upgrade"])
+def test_first_inspection_of_an_operation_is_told_its_name(operation):
+    path = Path(__file__).parents[3] / f"roles/citus/tasks/operations/{operation}.yml"
+    tasks = yaml.safe_load(path.read_text())[0]["block"]
+    first = next(task for task in tasks if "inspect" in task.get("ansible.builtin.import_tasks", ""))
+    assert first["vars"] == {"__cistern_operation": f"citus_{operation}"}
 
 
 def test_restart_finds_tables_that_were_filled_after_the_inspection():

@@ -15,6 +15,7 @@
 
     - name: Inspect the nodes that respond  # noqa: ignore-errors - the validation decides whether these nodes are enough
       ansible.builtin.import_tasks: ../inspect_node.yml
+      vars: {__cistern_operation: citus_switchover}
       ignore_errors: true
       ignore_unreachable: true
       # Together with ignore_unreachable, this keyword would end the play without a message.
