@@ -7,6 +7,8 @@ umask 022
 directory=$1
 parent=${directory%/*}
 shift
+# With --parents, cp 9.1 looks for the source's directories relative to the working directory.
+cd /
 
 rm -rf "$parent"
 mkdir -p "$parent/partial"

@@ -4,6 +4,7 @@ import hashlib
 import itertools
 import shutil
 import subprocess
+from pathlib import Path
 
 import pytest
 from ansible_collections.cistern.core.plugins.module_utils.citus import update_paths
@@ -77,3 +78,12 @@ def test_failed_download_is_no_proof(tmp_path):
     (tmp_path / "14.4.deb").unlink()
     with raises(Refused, "APT_PACKAGE_UNAVAILABLE"):
         update_paths.read_package(options, "postgresql-17-citus-14.4=14.4.0.citus-1")
+
+
+def test_installed_package_is_rebuilt_for_the_return(tmp_path):
+    script = Path(__file__).resolve().parents[3] / "roles/citus/files/copy-packages.sh"
+    copies = tmp_path / "copies/old"
+    subprocess.run(["bash", script, copies, "sed", "not-installed-*"], cwd=tmp_path, check=True)
+    [package] = copies.iterdir()
+    assert package.name == "sed_install.deb"
+    assert "/bin/sed\n" in subprocess.check_output(["dpkg-deb", "--contents", package], text=True)

@@ -17,11 +17,12 @@
         files: "{{ __citus_packages.files }}"
 
     - name: Keep a copy of the installed packages
-      ansible.builtin.script:
-        cmd: >-
-          copy-packages.sh {{ ([__citus_copies, 'postgresql-' ~ postgresql_version ~ '*'] + __citus_packages.replaced
-          + __citus_packages.upgrades | list) | map('quote') | join(' ') }}
+      ansible.builtin.command:
+        argv: >-
+          {{ ['bash', '-c', lookup('ansible.builtin.file', 'copy-packages.sh'), 'copy-packages', __citus_copies,
+          'postgresql-' ~ postgresql_version ~ '*'] + __citus_packages.replaced + __citus_packages.upgrades | list }}
         creates: "{{ __citus_copies }}"
+        expand_argument_vars: false
       when: __citus_packages.upgrades != {} and not ansible_check_mode
 
     # APT 3 does not remove a held package to resolve a conflict, even with --allow-change-held-packages.
