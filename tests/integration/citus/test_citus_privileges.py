@@ -98,7 +98,7 @@ def test_database_users_can_access_existing_tables_and_tables_and_workers_added_
     for change in ({"password": "another long password"}, {"access": "read_write"}):
         assert inspect(node, [{**READER, **change}, WRITER]).changes.users == ["reader"]
     report = inspect(node, [READER])
-    assert not report.differs and extract_codes(report.notes) == ["CITUS_USER_UNDECLARED"]
+    assert report.changes.revoked == ["writer"] and extract_codes(report.notes) == ["CITUS_USER_UNDECLARED"]
     assert extract_codes(inspect(node, []).notes) == ["CITUS_USER_UNDECLARED"] * 2
     assert node.value(catalog.CREATED_USERS) == ["reader", "writer"]
     assert extract_codes(inspect(node, extension="nowhere").errors) == ["CITUS_EXTENSION_UNAVAILABLE"]
