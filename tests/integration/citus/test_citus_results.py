@@ -59,7 +59,8 @@ def test_documented_tenants_see_and_change_only_their_rows(request, fixture):
         work = ("BEGIN", begin, "SAVEPOINT a", "UPDATE notes SET body = 'new'", COUNT, "COMMIT")
         assert run_each(node, *work, user=DATA_LOGIN) == [(1,)]
     assert run_each(node, "SELECT body FROM notes ORDER BY tenant_id") == [("new",), ("hello",)]
-    for refused in ([COUNT], [*work, COUNT], [*work[:3], "INSERT INTO notes (tenant_id) VALUES (2)"]):
+    others = ("INSERT INTO notes (tenant_id) VALUES (2)", "SELECT set_tenant(2)")
+    for refused in ([COUNT], [*work, COUNT], *([*work[:3], other] for other in others)):
         with pytest.raises(psycopg2.Error, match=r"app\.tenant|type bigint|row-level security"):
             run_each(node, *refused, user=DATA_LOGIN)
     assert postgres.probe_postgres_url(url).serves and inspect(node, logins=[DATA_LOGIN]).notes == []
