@@ -71,10 +71,7 @@ def list_differing_files(one: dict[str, Any], other: dict[str, Any]) -> list[str
 
 @pytest.mark.parametrize(
     ("variant", "seeds"),
-    [
-        ("lab-all", (1,)),
-        *(pytest.param(name, range(1, 9), marks=pytest.mark.exhaustive) for name in VARIANTS),
-    ],
+    [("lab-all", (1,)), *(pytest.param(name, range(1, 9), marks=pytest.mark.exhaustive) for name in VARIANTS)],
     ids=str,
 )
 def test_order_of_hosts_groups_and_keys_changes_no_file(variant: str, seeds: list[int], tmp_path: Path) -> None:

@@ -85,6 +85,7 @@ def describe_hidden_tables(found: Sequence[HiddenTables], logins: Collection[str
             "CITUS_ROWS_HIDDEN",
             f"{each.login} finds no rows in {join_names(each.tables)}, and gets no error: row-level security is "
             "enabled, but no policy lets that login read",
-            f"As the owner, add a policy to each table, such as CREATE POLICY application ON {each.tables[0]} TO "
-            f"{quote_identifier(each.login)} USING (true). To hide the rows on purpose, write USING (false)",
+            f"As the owner, add a policy to each table: CREATE POLICY application ON {each.tables[0]} TO "
+            f"{quote_identifier(each.login)} USING (<condition>). If the table has tenants, use their condition, "
+            "because true shows the rows of all tenants. To hide the rows on purpose, write false",
         ).as_warning()

@@ -140,8 +140,7 @@ def count_kept_keys(server, reason):
 
 
 @pytest.mark.parametrize(
-    ("mode", "size", "has_stop_record"),
-    [("replication", 2, True), ("replication", 2, False), ("sentinel", 3, True)],
+    ("mode", "size", "has_stop_record"), [("replication", 2, True), ("replication", 2, False), ("sentinel", 3, True)]
 )
 def test_primary_with_a_stale_but_larger_aof_does_not_overwrite_a_stopped_replica(network, mode, size, has_stop_record):
     deployment = Deployment(network, size, redis_mode=mode, redis_config=AOF).converge()

@@ -9,6 +9,7 @@ from ...host import files, wait
 from ...host.access import PROXY_CHECK_SECONDS, Connection, Revocation
 from .. import acl, configuration, login, proxy, revocations, runtime
 from ..client import Client
+from ..permissions import parse_rules
 from ..revocations import Logins
 from ..topology import Node
 from . import conf
@@ -72,10 +73,18 @@ def _find_connected_users(spec: InstanceSpec, logins: Logins, text: str, client:
         )
         yield Revocation("remove the login of a running proxy", alternative)
     is_open = logins.get(acl.DEFAULT) == set() and files.HEADER_MARKER not in text
-    for each in revocations.list_applications(client, _list_peers(spec)) if removed or is_open else ():
+    disabled = {
+        user.name
+        for user in spec.users
+        if user.name in logins and user.name != acl.DEFAULT and not parse_rules(["on", user.rules]).is_enabled
+    }
+    for each in revocations.list_applications(client, _list_peers(spec)) if removed or disabled or is_open else ():
         if each.user in removed:
             alternative = "List the user in redis_users, or move its clients to another user first."
             yield Revocation(f"remove the user {each.user}", alternative, [each.address])
+        elif each.user in disabled:
+            alternative = "Delete `off` from its rules, or move its clients to another user first."
+            yield Revocation(f"disable the user {each.user}", alternative, [each.address])
         elif is_open and each.user == acl.DEFAULT:
             alternative = "Confirm once these clients can switch to redis_password."
             yield Revocation("require a password", alternative, [each.address])
