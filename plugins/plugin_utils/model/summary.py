@@ -182,7 +182,8 @@ def _format_citus_summary(inventory: Inventory, problems: Sequence[Finding]) -> 
         return []
     reports = {host: each.node for host, each in observed.items() if each.node}
     coordinator, *workers = primaries = select_primaries(nodes, reports)
-    login = f"-p {coordinator.port} -U {cluster.role} {cluster.database}"
+    rotation = reports[coordinator.host].database.role if coordinator.host in reports else None
+    login = f"-p {coordinator.port} -U {rotation.active if rotation else cluster.role} {cluster.database}"
     # A node's own machine needs a client certificate for TCP.
     is_reachable = inventory[coordinator.host].get("citus_client_networks")
     fields = {

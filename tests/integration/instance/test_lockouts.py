@@ -54,8 +54,9 @@ def test_connected_user_is_not_removed_even_by_a_rotation(cache):
     client = connect(cache.instances[0])
     for variables in ({"redis_users": []}, {"redis_users": [{"name": "app", "state": "absent"}]}):
         assert list_errors(cache, **variables) == [Message("ACCESS_IN_USE", "remove the user app", "127.")]
-    disabled = [APP | {"rules": "off ~* +@read"}]
-    assert list_errors(cache, redis_users=disabled) == [Message("ACCESS_IN_USE", "disable the user app")]
+    for rules in ("off ~* +@read", "+@read +@write"):
+        disabled = [APP | {"rules": rules}]
+        assert list_errors(cache, redis_users=disabled) == [Message("ACCESS_IN_USE", "all keys from the user app")]
     assert list_errors(cache, "redis_rotate", redis_users=[]) == [Message("ACCESS_IN_USE")]
     assert list_errors(cache, "redis_rotate", redis_users=[APP | {"password": NEW}]) == []
     assert client.get("key") is None

@@ -2,7 +2,9 @@
 
 import citus_specs
 import pytest
+from ansible_collections.cistern.core.plugins.module_utils.citus.password.spec import Rotation
 from ansible_collections.cistern.core.plugins.module_utils.citus.server.identity import InstalledCluster
+from ansible_collections.cistern.core.plugins.module_utils.citus.server.state import DatabaseState
 from ansible_collections.cistern.core.plugins.module_utils.citus.state import Metadata
 from ansible_collections.cistern.core.plugins.module_utils.host import records
 from ansible_collections.cistern.core.plugins.module_utils.host.facts import Facts
@@ -17,13 +19,13 @@ HOSTS = {"c": {"ansible_host": "192.0.2.1"}, "w": {"ansible_host": "192.0.2.2"}}
 UPGRADE = {"operation": "citus_upgrade", "target": "chat", "confirmed": ["chat"]}
 
 
-def observe(*releases: str, old: str = "") -> dict:
+def observe(*releases: str, old: str = "", **state: object) -> dict:
     """Return an inspected node. A release is "<PostgreSQL> <Citus>", and `old` the PostgreSQL version with the data."""
     pairs = [each.split() for each in releases]
     packages = {f"postgresql-{major}-citus-{citus[:-2]}": Package(f"{citus}.citus-1") for major, citus in pairs}
     others = [InstalledCluster(old, "citus", 5432, "/data", "chat", "chat_app")] if old else []
     facts = Facts(distribution="Debian", release="trixie", packages=packages)
-    return citus_specs.dump_observation({"metadata": Metadata(), "other_clusters": others}, facts)
+    return citus_specs.dump_observation({"metadata": Metadata(), "other_clusters": others, **state}, facts)
 
 
 class Run:
@@ -134,3 +136,9 @@ def test_summary_omits_the_release_of_an_earlier_postgresql_version():
     run = Run(dict.fromkeys(HOSTS, observe("15 13.4.0", "17 14.4.1")))
     lines = str(summary._format_citus_summary(run.resolve().inventory, []))
     assert "14.4.1" in lines and "13.4" not in lines
+
+
+def test_summary_names_the_role_that_has_the_password_after_a_rotation():
+    rotated = DatabaseState(role=Rotation("chat_app_b", "chat_app_b", is_converged=True))
+    run = Run(dict.fromkeys(HOSTS, observe("17 14.4.1", database=rotated)))
+    assert "-U chat_app_b " in str(summary._format_citus_summary(run.resolve().inventory, []))

@@ -73,21 +73,26 @@ def _find_connected_users(spec: InstanceSpec, logins: Logins, text: str, client:
         )
         yield Revocation("remove the login of a running proxy", alternative)
     is_open = logins.get(acl.DEFAULT) == set() and files.HEADER_MARKER not in text
-    disabled = {
-        user.name
-        for user in spec.users
-        if user.name in logins and user.name != acl.DEFAULT and not parse_rules(["on", user.rules]).is_enabled
-    }
+    declared = [user for user in spec.users if user.name in logins and user.name != acl.DEFAULT]
+    reduced = [user for user in declared if not user.name.startswith(acl.PREFIX) and _rank_access(user.rules) < 2]
+    present = acl.read_users(client) if reduced else {}
+    disabled = {user.name for user in reduced if _rank_access(user.rules) < _rank_access(present.get(user.name, "off"))}
     for each in revocations.list_applications(client, _list_peers(spec)) if removed or disabled or is_open else ():
         if each.user in removed:
             alternative = "List the user in redis_users, or move its clients to another user first."
             yield Revocation(f"remove the user {each.user}", alternative, [each.address])
         elif each.user in disabled:
-            alternative = "Delete `off` from its rules, or move its clients to another user first."
-            yield Revocation(f"disable the user {each.user}", alternative, [each.address])
+            alternative = "Its rules need a key pattern such as ~*, and no `off`. Or move its clients first."
+            yield Revocation(f"take the login or all keys from the user {each.user}", alternative, [each.address])
         elif is_open and each.user == acl.DEFAULT:
             alternative = "Confirm once these clients can switch to redis_password."
             yield Revocation("require a password", alternative, [each.address])
+
+
+def _rank_access(rules: str) -> int:
+    """Return 0 for a disabled user, 1 for one without keys, such as a subscriber, and 2 for any other."""
+    user = parse_rules(["on", rules])
+    return 1 + any(each.readable_keys or each.writable_keys for each in user.selectors) if user.is_enabled else 0
 
 
 def _is_checked_by_proxy(client: Client) -> bool:
