@@ -7,8 +7,8 @@ before_upgrade:
     To delete a `previous_password`, first run this version once with it, or pass `-e cistern_confirm=<deployment>`.
 changed:
   - >-
-    A run that would revoke a working password, remove a connected user or close a port in use is refused with `ACCESS_AT_RISK`. Change passwords with
-    `redis_rotate` or `citus_rotate`, and pass `-e cistern_confirm=<name>` for the other changes.
+    A run that would revoke a working password, remove or disable a connected user, take all its keys, or close a port in use is refused with
+    `ACCESS_AT_RISK`. Change passwords with `redis_rotate` or `citus_rotate`, and pass `-e cistern_confirm=<name>` for the other changes.
   - >-
     On a deployment in use, the run that moves the Sentinels or the Cluster bus to or from TLS, and the run that makes client certificates mandatory,
     need `-e cistern_confirm=<deployment>`.

@@ -36,7 +36,7 @@ def test_inspection_refuses_a_run_that_would_empty_unlogged_tables(restart, want
 
 
 @pytest.mark.parametrize("operation", ["switchover", "restart", "upgrade"])
-def test_first_inspection_of_an_operation_is_told_its_name(operation):
+def test_first_inspection_receives_the_name_of_the_operation(operation):
     path = Path(__file__).parents[3] / f"roles/citus/tasks/operations/{operation}.yml"
     tasks = yaml.safe_load(path.read_text())[0]["block"]
     first = next(task for task in tasks if "inspect" in task.get("ansible.builtin.import_tasks", ""))
